@@ -254,6 +254,6 @@ test('Probot handles the events of Gitea, and gets an event again if a slow hand
   await post('/repos/ada/shop/issues', { title: 'Käse' });
   await expectReceipts('gitea', delivery, ['issues.opened ada/shop#1 delivered']);
   await post('/repos/ada/shop/issues/1/comments', { body: 'Brot' });
-  await expectReceipts('gitea', delivery, ['issues.opened ada/shop#1 delivered', 'issue_comment.created ada/shop#1 delivered']);
+  await expectReceipts('gitea', delivery, ['issues.opened ada/shop#1 delivered', 'issue_comment.created ada/shop#comment/1 delivered']);
   assert.deepEqual([...new Set(handled)], ['issues: Käse', 'issue_comment: Brot']);
 });

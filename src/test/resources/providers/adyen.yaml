@@ -1,6 +1,9 @@
 title: Adyen
 secret: HMAC key, in hex
 note: 'JSON only. Standard webhooks sign only the references, merchant account, amount, event code and success. Other webhooks are signed completely; read them with `@At("/data/…")`.'
+subject: the payment, also for its captures, refunds and disputes; otherwise the report, token, transfer or account; none for classic platforms
+withoutTime: card orders, classic platforms and older versions of transfers
+compared: the schemas and examples of Adyen/adyen-openapi
 examples:
   - evidence: signed by npm package @adyen/api-library 32.3.0
     secret: "6D6164652D75702D6B65792D666F722D616479656E2D74657374732D30303031"
@@ -56,3 +59,26 @@ examples:
         type: balancePlatform.transfer.updated
         time: "2026-01-01T00:00:00Z"
         subject: MADEUP0000000004
+cases:
+  - name: reports of two merchant accounts are different events
+    requests:
+      - body: '{"live":"true","notificationItems":[{"NotificationRequestItem":{"eventCode":"REPORT_AVAILABLE","success":"true","pspReference":"report_1.csv","merchantAccountCode":"ShopNL","eventDate":"2026-01-01T00:01:00Z"}}]}'
+        expect: { subject: "report_1.csv:ShopNL" }
+      - body: '{"live":"true","notificationItems":[{"NotificationRequestItem":{"eventCode":"REPORT_AVAILABLE","success":"true","pspReference":"report_1.csv","merchantAccountCode":"ShopDE","eventDate":"2026-01-01T00:00:00Z"}}]}'
+        expect: { subject: "report_1.csv:ShopDE" }
+      - body: '{"live":"true","notificationItems":[{"NotificationRequestItem":{"eventCode":"REPORT_AVAILABLE","success":"true","pspReference":"report_1.csv","merchantAccountCode":"ShopDE","eventDate":"2026-01-01T00:00:00Z"}}]}'
+        expect: { outcome: duplicate }
+  - name: account holders, tokens and merchants have a subject
+    requests:
+      - body: '{"type":"balancePlatform.accountHolder.updated","timestamp":"2026-01-01T00:00:00Z","data":{"accountHolder":{"id":"AH1"}}}'
+        expect: { subject: "AH1", time: "2026-01-01T00:00:00Z" }
+      - body: '{"type":"recurring.token.created","createdAt":"2026-01-01T00:00:00Z","data":{"storedPaymentMethodId":"TOKEN1"}}'
+        expect: { subject: "TOKEN1" }
+      - body: '{"type":"merchant.updated","createdAt":"2026-01-01T00:00:00Z","data":{"merchantId":"ShopFR"}}'
+        expect: { subject: "ShopFR" }
+  - name: a cancellation supersedes its payment's authorisation
+    requests:
+      - body: '{"live":"true","notificationItems":[{"NotificationRequestItem":{"eventCode":"CANCELLATION","success":"true","pspReference":"PSP2","originalReference":"PSP1","merchantAccountCode":"ShopNL","eventDate":"2026-01-01T00:01:00Z"}}]}'
+        expect: { type: "CANCELLATION", subject: "PSP1" }
+      - body: '{"live":"true","notificationItems":[{"NotificationRequestItem":{"eventCode":"AUTHORISATION","success":"true","pspReference":"PSP1","merchantAccountCode":"ShopNL","eventDate":"2026-01-01T00:00:00Z"}}]}'
+        expect: { outcome: superseded }

@@ -1,6 +1,7 @@
 title: Alertmanager
 secret: "`http_config.authorization.credentials` of the webhook"
 note: "The types are `alert.firing` and `alert.resolved`. A reminder (`repeat_interval`) has the same body as the notification before it, so it is a duplicate."
+subject: the group of alerts
 examples:
   - evidence: sent by Alertmanager 0.25.0
     secret: made-up-secret-of-the-programs

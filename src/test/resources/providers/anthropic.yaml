@@ -1,5 +1,6 @@
 title: Anthropic
 secret: "`whsec_…`"
+subject: the session or other object
 examples:
   - evidence: accepted by npm package @anthropic-ai/sdk 1.25.0
     secret: whsec_bWFkZS11cC1zZWNyZXQtZm9yLWFudGhyb3BpYzAwMDA=

@@ -1,5 +1,6 @@
 title: Attio
 secret: signing secret
+subject: the record, list entry, note, task, comment, attribute or list
 examples:
   - source: https://docs.attio.com/rest-api/guides/webhooks
     secret: made-up-secret-for-attio
@@ -14,3 +15,15 @@ examples:
         type: record.created
         subject: "00000000-0000-4000-8000-000000000001"
         hook: madeup2000
+cases:
+  - name: comments, attributes and lists have subjects
+    requests:
+      - headers: { Idempotency-Key: k537 }
+        body: '{"events":[{"event_type":"comment.created","id":{"workspace_id":"w1","comment_id":"c1"}}]}'
+        expect: { type: "comment.created", subject: "c1" }
+      - headers: { Idempotency-Key: k538 }
+        body: '{"events":[{"event_type":"list-attribute.updated","id":{"workspace_id":"w1","list_id":"l1","attribute_id":"a1"}}]}'
+        expect: { type: "list-attribute.updated", subject: "a1" }
+      - headers: { Idempotency-Key: k539 }
+        body: '{"events":[{"event_type":"list.updated","id":{"workspace_id":"w1","list_id":"l1"}}]}'
+        expect: { type: "list.updated", subject: "l1" }

@@ -1,5 +1,6 @@
 title: Box
 secret: app's primary or secondary signature key
+subject: the file, folder or other source of the event
 examples:
   - evidence: accepted by npm package box-node-sdk 10.12.0
     secret: made-up-secret-for-box

@@ -1,5 +1,6 @@
 title: Brex
 secret: secret from `GET /v1/webhooks/secrets`, with `whsec_` in front
+subject: the transfer or expense; otherwise none
 examples:
   - evidence: example from https://developer.brex.com/guides/webhooks (read in a copy)
     secret: whsec_4j7OxQ4wlv1GmkZ9qLjoFjEFXjpzvHkr

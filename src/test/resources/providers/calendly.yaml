@@ -1,5 +1,7 @@
 title: Calendly
 secret: signing key
+subject: the invitee or the submission of a routing form
+compared: Calendly's API reference and a fixture of hull/hull-connectors
 examples:
   - source: https://developer.calendly.com/api-docs/4c305798a61d3-webhook-signatures
     secret: made-up-secret-for-calendly
@@ -13,3 +15,14 @@ examples:
         type: invitee.created
         time: "2026-01-01T00:00:00.000000Z"
         subject: https://api.calendly.com/scheduled_events/madeup/invitees/2000
+cases:
+  - name: each invitee and submission has its own order
+    requests:
+      - body: '{"event":"invitee.canceled","created_at":"2026-01-01T00:00:09Z","payload":{"uri":"https://api.calendly.com/scheduled_events/e1/invitees/1"}}'
+        expect: { type: "invitee.canceled", subject: "https://api.calendly.com/scheduled_events/e1/invitees/1", time: "2026-01-01T00:00:09Z" }
+      - body: '{"event":"invitee.created","created_at":"2026-01-01T00:00:00Z","payload":{"uri":"https://api.calendly.com/scheduled_events/e1/invitees/1"}}'
+        expect: { type: "invitee.created", subject: "https://api.calendly.com/scheduled_events/e1/invitees/1", time: "2026-01-01T00:00:00Z", outcome: superseded }
+      - body: '{"event":"invitee_no_show.created","created_at":"2026-01-01T00:00:05Z","payload":{"uri":"https://api.calendly.com/scheduled_events/e1/invitees/2"}}'
+        expect: { type: "invitee_no_show.created", subject: "https://api.calendly.com/scheduled_events/e1/invitees/2", time: "2026-01-01T00:00:05Z" }
+      - body: '{"event":"routing_form_submission.created","created_at":"2026-01-01T00:00:00Z","payload":{"uri":"https://api.calendly.com/routing_form_submissions/1"}}'
+        expect: { type: "routing_form_submission.created", subject: "https://api.calendly.com/routing_form_submissions/1", time: "2026-01-01T00:00:00Z" }

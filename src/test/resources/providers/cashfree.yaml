@@ -1,5 +1,6 @@
 title: Cashfree
 secret: client secret
+subject: the order, refund, dispute or settlement; otherwise none
 examples:
   - evidence: accepted by npm package cashfree-pg 6.0.6
     secret: made-up-secret-for-cashfree
@@ -16,3 +17,12 @@ examples:
         time: "2026-01-01T05:30:00+05:30"
         subject: order-1
         schemaVersion: "2025-01-01"
+cases:
+  - name: refunds, disputes and settlements have a subject
+    requests:
+      - body: '{"type":"REFUND_STATUS_WEBHOOK","event_time":"2026-01-01T00:00:00Z","data":{"refund":{"cf_refund_id":101}}}'
+        expect: { subject: "101" }
+      - body: '{"type":"DISPUTE_CLOSED","event_time":"2026-01-01T00:00:00Z","data":{"dispute":{"dispute_id":"202"}}}'
+        expect: { subject: "202" }
+      - body: '{"type":"SETTLEMENT_SUCCESS","event_time":"2026-01-01T00:00:00Z","data":{"settlement":{"settlement_id":303}}}'
+        expect: { subject: "303" }

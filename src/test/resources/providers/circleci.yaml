@@ -1,5 +1,6 @@
 title: CircleCI
 secret: secret token
+subject: the job or workflow
 examples:
   - evidence: example from https://circleci.com/docs/guides/integration/outbound-webhooks/
     secret: secret

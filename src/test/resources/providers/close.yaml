@@ -1,5 +1,6 @@
 title: Close
 secret: "`signature_key`"
+subject: the lead, activity or other object
 examples:
   - source: https://developer.close.com/topics/webhooks/
     secret: "6d6164652d75702d7365637265742d666f722d636c6f7365"

@@ -1,5 +1,6 @@
 title: CloudConvert
 secret: signing secret
+subject: the job
 examples:
   - evidence: accepted by npm package cloudconvert 3.0.0
     secret: made-up-secret-for-cloudconvert

@@ -1,5 +1,6 @@
 title: Coinbase Commerce
 secret: shared secret of webhooks
+subject: the object, such as the charge
 examples:
   - evidence: accepted by npm package coinbase-commerce-node 1.0.4
     secret: made-up-secret-for-coinbase-commerce

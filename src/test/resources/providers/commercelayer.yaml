@@ -1,5 +1,7 @@
 title: Commerce Layer
 secret: shared secret
+subject: the resource, such as the order
+compared: the requests in hookdeck/webhook-samples
 examples:
   - source: https://docs.commercelayer.io/core/callbacks-security
     secret: made-up-secret-for-commercelayer
@@ -14,3 +16,15 @@ examples:
         type: orders.place
         time: "2026-01-01T00:00:00Z"
         subject: madeup1
+cases:
+  - name: each resource has its own order
+    requests:
+      - headers: { X-CommerceLayer-Topic: "gift_cards.activate" }
+        body: '{"data":{"id":"card1","attributes":{"updated_at":"2026-01-01T00:03:00Z"}}}'
+        expect: { type: "gift_cards.activate", subject: "card1", time: "2026-01-01T00:03:00Z" }
+      - headers: { X-CommerceLayer-Topic: "customers.create" }
+        body: '{"data":{"id":"customer1","attributes":{"updated_at":"2026-01-01T00:02:00Z"}}}'
+        expect: { type: "customers.create", subject: "customer1", time: "2026-01-01T00:02:00Z" }
+      - headers: { X-CommerceLayer-Topic: "gift_cards.purchase" }
+        body: '{"data":{"id":"card1","attributes":{"updated_at":"2026-01-01T00:01:00Z"}}}'
+        expect: { type: "gift_cards.purchase", subject: "card1", time: "2026-01-01T00:01:00Z", outcome: superseded }

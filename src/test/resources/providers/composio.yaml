@@ -1,5 +1,6 @@
 title: Composio
 secret: webhook secret
+subject: the trigger, which all its messages share, or the expired account
 examples:
   - evidence: accepted by npm package @composio/core 0.17.0
     secret: made-up-secret-for-composio
@@ -15,3 +16,9 @@ examples:
         type: composio.trigger.message
         time: "2026-01-01T00:00:00.000Z"
         subject: ti_madeup1
+cases:
+  - name: an expired account has a subject
+    requests:
+      - headers: { webhook-id: msg_case125 }
+        body: '{"type":"composio.connected_account.expired","timestamp":"2026-01-01T00:00:00Z","data":{"id":"ca_1"}}'
+        expect: { type: "composio.connected_account.expired", subject: "ca_1", time: "2026-01-01T00:00:00Z" }

@@ -1,5 +1,7 @@
 title: Deepgram
 secret: "`user:password`, as in the callback address"
+subject: the request
+withoutTime: callbacks without metadata
 examples:
   - source: https://developers.deepgram.com/docs/callback
     secret: made-up:made-up-password

@@ -1,6 +1,8 @@
 title: Docker registry
 secret: "a token of your own; give the endpoint the header `Authorization: Bearer …`"
 note: For the notifications of a self-hosted registry, not for Docker Hub.
+subject: the tag; otherwise the repository
+compared: the source code of distribution/distribution
 examples:
   - evidence: sent by the Docker registry 2.8.2
     secret: made-up-secret-of-the-programs
@@ -14,3 +16,16 @@ examples:
         type: push
         time: "2026-12-29T13:16:32.539003669Z"
         subject: shop
+cases:
+  - name: two tags do not supersede each other
+    requests:
+      - body: '{"events":[{"id":"made-up-152","action":"push","timestamp":"2026-01-01T00:00:05Z","target":{"repository":"cart","tag":"v2"}}]}'
+        expect: { type: "push", subject: "cart:v2" }
+      - body: '{"events":[{"id":"made-up-153","action":"push","timestamp":"2026-01-01T00:00:03Z","target":{"repository":"cart","tag":"v1"}}]}'
+        expect: { type: "push", subject: "cart:v1" }
+  - name: a deleted tag and a mounted blob
+    requests:
+      - body: '{"events":[{"id":"made-up-154","action":"delete","timestamp":"2026-01-01T00:00:01Z","target":{"repository":"cart","tag":"v0"}}]}'
+        expect: { type: "delete", subject: "cart:v0" }
+      - body: '{"events":[{"id":"made-up-155","action":"mount","timestamp":"2026-01-01T00:00:01Z","target":{"repository":"cart","digest":"sha256:ab12"}}]}'
+        expect: { type: "mount", subject: "cart" }

@@ -1,5 +1,6 @@
 title: EasyPost
 secret: webhook secret, in ASCII
+subject: the object, such as the tracker or batch
 examples:
   - evidence: accepted by npm package @easypost/api 8.9.0
     secret: made-up-secret-for-easypost

@@ -1,5 +1,6 @@
 title: ElevenLabs
 secret: webhook secret
+subject: the conversation or transcription request
 examples:
   - evidence: accepted by npm package @elevenlabs/elevenlabs-js 2.77.0
     secret: made-up-secret-for-elevenlabs
@@ -13,3 +14,8 @@ examples:
         type: post_call_transcription
         time: "2026-01-01T00:00:00Z"
         subject: conv_madeup1
+cases:
+  - name: a transcription has a subject
+    requests:
+      - body: '{"type":"speech_to_text_transcription","event_timestamp":1767225600,"data":{"request_id":"request1"}}'
+        expect: { type: "speech_to_text_transcription", subject: "request1", time: "2026-01-01T00:00:00Z" }

@@ -1,5 +1,6 @@
 title: Fingerprint
 secret: signature secret
+subject: the visitor
 examples:
   - evidence: accepted by npm package @fingerprintjs/fingerprintjs-pro-server-api 6.13.1
     secret: made-up-secret-for-fingerprint

@@ -1,5 +1,6 @@
 title: Firecrawl
 secret: account's webhook secret
+subject: the job, which all its pages share
 examples:
   - source: https://docs.firecrawl.dev/webhooks/overview
     secret: made-up-secret-for-firecrawl

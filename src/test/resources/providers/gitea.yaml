@@ -1,6 +1,9 @@
 title: Gitea
 secret: webhook secret
 note: The types are Gitea's event and action, such as `push`, `issues.opened` and `release.published`. Gitea does not retry. A webhook that you replay in Gitea has a new id, so it is a new event.
+subject: the comment, issue, pull request, ref or release; otherwise the repository or account
+withoutTime: all but issues, pull requests and comments
+compared: Gitea's source code, and the fixtures of go-playground/webhooks
 examples:
   - evidence: sent by Gitea 1.25.5
     secret: made-up-secret-of-the-programs
@@ -17,3 +20,20 @@ examples:
         time: "2026-12-29T13:16:59Z"
         subject: "ada/shop#1"
         repository: ada/shop
+cases:
+  - name: a comment does not supersede the issue whose number equals its id
+    requests:
+      - headers: { X-Gitea-Event: "issue_comment", X-Gitea-Delivery: "made-up-128" }
+        body: '{"action":"created","issue":{"number":1,"updated_at":"2026-01-01T00:00:05Z"},"comment":{"id":2,"updated_at":"2026-01-01T00:00:05Z"},"repository":{"full_name":"made-up/shop"}}'
+        expect: { subject: "made-up/shop#comment/2" }
+      - headers: { X-Gitea-Event: "issues", X-Gitea-Delivery: "made-up-129" }
+        body: '{"action":"opened","number":2,"issue":{"number":2,"updated_at":"2026-01-01T00:00:03Z"},"repository":{"full_name":"made-up/shop"}}'
+        expect: { subject: "made-up/shop#2" }
+  - name: a pull request and a release
+    requests:
+      - headers: { X-Gitea-Event: "pull_request", X-Gitea-Delivery: "made-up-130" }
+        body: '{"action":"closed","number":3,"pull_request":{"number":3,"updated_at":"2026-01-01T00:00:01Z"},"repository":{"full_name":"made-up/shop"}}'
+        expect: { subject: "made-up/shop#3", type: "pull_request.closed", time: "2026-01-01T00:00:01Z" }
+      - headers: { X-Gitea-Event: "release", X-Gitea-Delivery: "made-up-131" }
+        body: '{"action":"published","release":{"tag_name":"v1"},"repository":{"full_name":"made-up/shop"}}'
+        expect: { subject: "made-up/shop#v1", time: "" }

@@ -1,5 +1,8 @@
 title: GitHub
 secret: webhook secret
+subject: the issue, pull request, comment, ref or other object; otherwise the repository or account
+withoutTime: pushes, refs, labels, members and other events without a time of change
+compared: the examples of octokit/webhooks
 examples:
   - evidence: signed by npm package @octokit/webhooks-methods 6.0.0
     secret: made-up-secret-for-github
@@ -16,3 +19,45 @@ examples:
         time: "2026-01-01T00:00:00Z"
         subject: "made-up/shop#7"
         repository: made-up/shop
+cases:
+  - name: a deployment's status belongs to the deployment
+    requests:
+      - headers: { X-GitHub-Event: "deployment", X-GitHub-Delivery: "made-up-101" }
+        body: '{"action":"created","deployment":{"id":55},"repository":{"full_name":"made-up/shop"}}'
+        expect: { subject: "made-up/shop#55" }
+      - headers: { X-GitHub-Event: "deployment_status", X-GitHub-Delivery: "made-up-102" }
+        body: '{"action":"created","deployment":{"id":55},"deployment_status":{"state":"in_progress"},"check_run":{"id":66},"repository":{"full_name":"made-up/shop"}}'
+        expect: { subject: "made-up/shop#55" }
+  - name: an issue, a milestone and alerts with one number do not supersede each other
+    requests:
+      - headers: { X-GitHub-Event: "issues", X-GitHub-Delivery: "made-up-103" }
+        body: '{"action":"milestoned","issue":{"number":3,"updated_at":"2026-01-01T00:00:09Z"},"milestone":{"number":3,"updated_at":"2026-01-01T00:00:07Z"},"repository":{"full_name":"made-up/shop"}}'
+        expect: { subject: "made-up/shop#3" }
+      - headers: { X-GitHub-Event: "milestone", X-GitHub-Delivery: "made-up-104" }
+        body: '{"action":"created","milestone":{"number":3,"updated_at":"2026-01-01T00:00:07Z"},"repository":{"full_name":"made-up/shop"}}'
+        expect: { subject: "made-up/shop#milestone/3" }
+      - headers: { X-GitHub-Event: "dependabot_alert", X-GitHub-Delivery: "made-up-105" }
+        body: '{"action":"created","alert":{"number":3,"updated_at":"2026-01-01T00:00:05Z"},"repository":{"full_name":"made-up/shop"}}'
+        expect: { subject: "made-up/shop#dependabot_alert/3" }
+      - headers: { X-GitHub-Event: "code_scanning_alert", X-GitHub-Delivery: "made-up-106" }
+        body: '{"action":"created","alert":{"number":3,"updated_at":"2026-01-01T00:00:03Z"},"ref":"refs/heads/main","repository":{"full_name":"made-up/shop"}}'
+        expect: { subject: "made-up/shop#code_scanning_alert/3" }
+  - name: a status supersedes only those of its context
+    requests:
+      - headers: { X-GitHub-Event: "status", X-GitHub-Delivery: "made-up-107" }
+        body: '{"sha":"abc123","context":"build","updated_at":"2026-01-01T00:00:05Z","repository":{"full_name":"made-up/shop"}}'
+        expect: { subject: "made-up/shop#abc123/build" }
+      - headers: { X-GitHub-Event: "status", X-GitHub-Delivery: "made-up-108" }
+        body: '{"sha":"abc123","context":"lint","updated_at":"2026-01-01T00:00:03Z","repository":{"full_name":"made-up/shop"}}'
+        expect: { subject: "made-up/shop#abc123/lint" }
+      - headers: { X-GitHub-Event: "status", X-GitHub-Delivery: "made-up-109" }
+        body: '{"sha":"abc123","context":"build","updated_at":"2026-01-01T00:00:01Z","repository":{"full_name":"made-up/shop"}}'
+        expect: { subject: "made-up/shop#abc123/build", outcome: "superseded" }
+  - name: a push and a check run
+    requests:
+      - headers: { X-GitHub-Event: "push", X-GitHub-Delivery: "made-up-110" }
+        body: '{"ref":"refs/heads/next","repository":{"full_name":"made-up/shop"}}'
+        expect: { subject: "made-up/shop#refs/heads/next", type: "com.github.push", time: "" }
+      - headers: { X-GitHub-Event: "check_run", X-GitHub-Delivery: "made-up-111" }
+        body: '{"action":"completed","check_run":{"id":67,"started_at":"2026-01-01T00:00:01Z","completed_at":"2026-01-01T00:00:04Z"},"repository":{"full_name":"made-up/shop"}}'
+        expect: { subject: "made-up/shop#67", type: "com.github.check_run.completed", time: "2026-01-01T00:00:04Z" }

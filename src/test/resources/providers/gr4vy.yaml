@@ -1,5 +1,6 @@
 title: Gr4vy
 secret: webhook secret
+subject: the object, such as the transaction or buyer
 examples:
   - evidence: accepted by npm package @gr4vy/sdk 1.10.18
     secret: made-up-secret-for-gr4vy

@@ -1,5 +1,6 @@
 title: Granola
 secret: "`whsec_…`"
+subject: the note
 examples:
   - source: https://docs.granola.ai/webhooks
     secret: whsec_bWFkZS11cC1zZWNyZXQtZm9yLWdyYW5vbGEwMDAwMDA=

@@ -1,5 +1,6 @@
 title: Increase
 secret: event subscription's shared secret
+subject: the associated object
 examples:
   - evidence: accepted by npm package increase 0.583.0
     secret: made-up-secret-for-increase

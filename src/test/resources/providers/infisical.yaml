@@ -1,6 +1,7 @@
 title: Infisical
 secret: secret key
 note: For project webhooks of the type General. They have no id, so a retry may count as a new event.
+subject: the folder in a project's environment
 examples:
   - source: https://infisical.com/docs/documentation/platform/webhooks
     secret: made-up-secret-for-infisical
@@ -13,4 +14,11 @@ examples:
       - id: "89a7f72135831be7f186be78c3a7383446672537a6b5e31479cf566d273b4d31"
         type: secrets.modified
         time: "2026-01-01T00:00:00Z"
-        subject: "00000000-0000-4000-8000-000000000001"
+        subject: "00000000-0000-4000-8000-000000000001#prod/"
+cases:
+  - name: two environments have different subjects
+    requests:
+      - body: '{"event":"secrets.modified","project":{"projectId":"project-1","environment":"dev","secretPath":"/db"},"timestamp":1767225600000}'
+        expect: { subject: "project-1#dev/db" }
+      - body: '{"event":"secrets.modified","project":{"projectId":"project-1","environment":"prod","secretPath":"/db"},"timestamp":1767225600000}'
+        expect: { subject: "project-1#prod/db" }

@@ -1,6 +1,8 @@
 title: Jira
 secret: webhook secret
-note: Only for webhooks that an administrator registers, not for those of apps.
+note: 'Only for webhooks that an administrator registers, not for those of apps. An issue that moves to another project gets a new key, and so a new subject.'
+subject: the issue's key, or the comment, worklog, link, attachment, sprint, board, version or project; otherwise none
+compared: the fixtures of zulip/zulip and mobitel-ltd/jira-to-matrix
 examples:
   - evidence: example from https://developer.atlassian.com/cloud/jira/platform/webhooks/ (read in a copy)
     secret: It's a Secret to Everybody
@@ -22,3 +24,32 @@ examples:
         type: jira:issue_created
         time: "2026-01-01T00:00:00Z"
         subject: SHOP-7
+cases:
+  - name: a comment supersedes neither another comment nor its issue
+    requests:
+      - headers: { X-Atlassian-Webhook-Identifier: "made-up-132" }
+        body: '{"timestamp":1767225605000,"webhookEvent":"comment_created","issue":{"key":"SHOP-8"},"comment":{"id":"12"}}'
+        expect: { subject: "comment/12" }
+      - headers: { X-Atlassian-Webhook-Identifier: "made-up-133" }
+        body: '{"timestamp":1767225603000,"webhookEvent":"comment_created","issue":{"key":"SHOP-8"},"comment":{"id":"11"}}'
+        expect: { subject: "comment/11" }
+      - headers: { X-Atlassian-Webhook-Identifier: "made-up-134" }
+        body: '{"timestamp":1767225603000,"webhookEvent":"jira:issue_updated","issue":{"key":"SHOP-8"},"comment":{"id":"11"}}'
+        expect: { subject: "SHOP-8", time: "2026-01-01T00:00:03Z" }
+  - name: events without an issue have a subject
+    requests:
+      - headers: { X-Atlassian-Webhook-Identifier: "made-up-135" }
+        body: '{"timestamp":1767225609000,"webhookEvent":"worklog_created","worklog":{"id":7}}'
+        expect: { subject: "worklog/7" }
+      - headers: { X-Atlassian-Webhook-Identifier: "made-up-136" }
+        body: '{"timestamp":1767225608000,"webhookEvent":"issuelink_created","issueLink":{"id":7}}'
+        expect: { subject: "issueLink/7" }
+      - headers: { X-Atlassian-Webhook-Identifier: "made-up-137" }
+        body: '{"timestamp":1767225607000,"webhookEvent":"sprint_started","sprint":{"id":7}}'
+        expect: { subject: "sprint/7" }
+      - headers: { X-Atlassian-Webhook-Identifier: "made-up-138" }
+        body: '{"timestamp":1767225606000,"webhookEvent":"jira:version_released","version":{"id":7}}'
+        expect: { subject: "version/7" }
+      - headers: { X-Atlassian-Webhook-Identifier: "made-up-139" }
+        body: '{"timestamp":1767225605000,"webhookEvent":"project_created","project":{"id":7}}'
+        expect: { subject: "project/7" }

@@ -1,6 +1,7 @@
 title: Kontent.ai
 secret: webhook secret
 note: "Sends no id: the same action on an object with the same last_modified is a duplicate."
+subject: the object; for a content item, its published or preview version in one language
 examples:
   - evidence: signed by npm package @kontent-ai/webhook-helper 3.0.3
     secret: made-up-secret-for-kontent-ai
@@ -14,3 +15,14 @@ examples:
         type: asset.created
         time: "2026-01-01T00:00:00Z"
         subject: "00000000-0000-4000-8000-000000000001"
+cases:
+  - name: the languages and versions of an item do not supersede each other
+    requests:
+      - body: '{"notifications":[{"data":{"system":{"id":"i1","language":"en","last_modified":"2026-01-01T00:00:09Z"}},"message":{"object_type":"content_item","action":"metadata_changed","delivery_slot":"preview"}}]}'
+        expect: { type: "content_item.metadata_changed", subject: "i1#en/preview" }
+      - body: '{"notifications":[{"data":{"system":{"id":"i1","language":"en","last_modified":"2026-01-01T00:00:05Z"}},"message":{"object_type":"content_item","action":"published","delivery_slot":"published"}}]}'
+        expect: { type: "content_item.published", subject: "i1#en/published" }
+      - body: '{"notifications":[{"data":{"system":{"id":"i1","language":"de","last_modified":"2026-01-01T00:00:02Z"}},"message":{"object_type":"content_item","action":"published","delivery_slot":"published"}}]}'
+        expect: { type: "content_item.published", subject: "i1#de/published" }
+      - body: '{"notifications":[{"data":{"system":{"id":"i1","language":"en","last_modified":"2026-01-01T00:00:01Z"}},"message":{"object_type":"content_item","action":"created","delivery_slot":"preview"}}]}'
+        expect: { type: "content_item.created", subject: "i1#en/preview", outcome: superseded }

@@ -1,5 +1,6 @@
 title: Lemon Squeezy
 secret: webhook secret
+subject: the object, such as the order, subscription or invoice
 examples:
   - evidence: accepted by PHP package lemonsqueezy/laravel, commit 50fcb3f
     secret: made-up-secret-for-lemonsqueezy

@@ -1,5 +1,7 @@
 title: LINE
 secret: channel secret
+subject: the group, room or user; otherwise the bot
+compared: the webhook models of line/line-bot-sdk-nodejs
 examples:
   - evidence: accepted by npm package @line/bot-sdk 11.0.0
     secret: made-up-secret-for-line
@@ -22,3 +24,16 @@ examples:
       X-Line-Signature: "2H1i9VYrxtBEdICHdGzMiOwoOdufM8JRlxbU/ET4YMA="
     body: '{"destination":"U2000","events":[]}'
     events: []
+cases:
+  - name: an event without a source belongs to the bot
+    requests:
+      - body: '{"destination":"Ubot","events":[{"type":"botSuspended","webhookEventId":"01CASE1","timestamp":1767225600000,"deliveryContext":{"isRedelivery":false}}]}'
+        expect: { type: "botSuspended", subject: "Ubot" }
+  - name: events of users and groups, and a redelivery
+    requests:
+      - body: '{"destination":"Ubot","events":[{"type":"follow","webhookEventId":"01CASE2","timestamp":1767225600000,"deliveryContext":{"isRedelivery":false},"source":{"userId":"U1"}}]}'
+        expect: { type: "follow", subject: "U1", time: "2026-01-01T00:00:00Z" }
+      - body: '{"destination":"Ubot","events":[{"type":"follow","webhookEventId":"01CASE2","timestamp":1767225600000,"deliveryContext":{"isRedelivery":true},"source":{"userId":"U1"}}]}'
+        expect: { outcome: "duplicate" }
+      - body: '{"destination":"Ubot","events":[{"type":"unsend","webhookEventId":"01CASE3","timestamp":1767225600000,"deliveryContext":{"isRedelivery":false},"source":{"groupId":"C1","userId":"U1"}}]}'
+        expect: { type: "unsend", subject: "C1" }

@@ -1,5 +1,6 @@
 title: Liveblocks
 secret: "`whsec_…`"
+subject: the room; otherwise the notification
 examples:
   - evidence: accepted by npm package @liveblocks/node 3.24.2
     secret: whsec_bWFkZS11cC1zZWNyZXQtZm9yLWxpdmVibG9ja3MwMDA=
@@ -14,3 +15,9 @@ examples:
       - id: msg_madeup1
         type: roomCreated
         subject: made-up-room
+cases:
+  - name: a notification without a room has a subject
+    requests:
+      - headers: { webhook-id: msg_case131 }
+        body: '{"type":"notification","data":{"kind":"$invoice","roomId":null,"inboxNotificationId":"in_1"}}'
+        expect: { subject: "in_1" }

@@ -1,5 +1,6 @@
 title: MailerSend
 secret: signing secret
+subject: the email; otherwise the object of the event
 examples:
   - evidence: accepted by npm package mailersend 3.4.0
     secret: made-up-secret-for-mailersend
@@ -21,3 +22,12 @@ examples:
       Content-Type: application/json
     body: '{"type":"webhook.test","message":"ping","created_at":"2026-01-01T00:00:00Z"}'
     answer: ok
+cases:
+  - name: older activities and inbound messages have subjects
+    requests:
+      - body: '{"type":"activity.opened","created_at":"2026-01-01T00:00:09Z","data":{"id":"a2","email":{"id":"m1"}}}'
+        expect: { type: "activity.opened", subject: "m1" }
+      - body: '{"type":"activity.sent","created_at":"2026-01-01T00:00:01Z","data":{"id":"a1","email":{"id":"m1"}}}'
+        expect: { type: "activity.sent", subject: "m1", outcome: superseded }
+      - body: '{"type":"inbound.message","created_at":"2026-01-01T00:00:01Z","data":{"id":"m2"}}'
+        expect: { type: "inbound.message", subject: "m2" }

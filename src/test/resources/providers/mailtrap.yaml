@@ -1,6 +1,7 @@
 title: Mailtrap
 secret: signing secret
 note: For the format JSON, not JSON Lines.
+subject: the message
 examples:
   - evidence: accepted by npm package mailtrap 4.10.0
     secret: made-up-secret-for-mailtrap

@@ -1,5 +1,6 @@
 title: Modern Treasury
 secret: webhook key
+subject: the object, such as the payment order
 examples:
   - evidence: accepted by npm package modern-treasury 3.3.0
     secret: made-up-secret-for-modern-treasury

@@ -1,5 +1,6 @@
 title: Mux
 secret: signing secret
+subject: the asset, upload, live stream or other object
 examples:
   - evidence: accepted by npm package @mux/mux-node 15.3.0
     secret: made-up-secret-for-mux

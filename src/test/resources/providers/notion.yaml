@@ -1,6 +1,7 @@
 title: Notion
 secret: verification token, which is only in Notion's first request
 note: Read `verification_token` from that request in a proxy or tunnel.
+subject: the page, database, comment or other entity
 examples:
   - evidence: signed by npm package @notionhq/client 5.26.0
     secret: made-up-secret-for-notion

@@ -1,5 +1,7 @@
 title: Okta
 secret: "secret of the authentication field `Authorization`; `user:password` if it is `Basic …`"
+subject: the first target, the group membership, or the app and user of a single sign-on; otherwise the actor
+compared: Okta's documentation and the System Log fixtures of elastic/integrations
 examples:
   - evidence: example from https://developer.okta.com/docs/guides/event-hook-filtering/
     secret: admin:supersecret
@@ -42,3 +44,28 @@ examples:
       X-Okta-Verification-Challenge: made-up-challenge
     body: ""
     answer: '{"verification":"made-up-challenge"}'
+cases:
+  - name: a sign-in without a target has a subject
+    requests:
+      - body: '{"data":{"events":[{"uuid":"case101","eventType":"user.session.start","published":"2026-01-01T00:00:00Z","actor":{"id":"00u1"}}]}}'
+        expect: { type: "user.session.start", subject: "00u1", time: "2026-01-01T00:00:00Z" }
+  - name: two memberships of a user do not supersede each other
+    requests:
+      - body: '{"data":{"events":[{"uuid":"case102","eventType":"group.user_membership.add","published":"2026-01-01T00:00:09Z","target":[{"id":"00u2","type":"User"},{"id":"00g1","type":"UserGroup"}]}]}}'
+        expect: { type: "group.user_membership.add", subject: "00u2#00g1", time: "2026-01-01T00:00:09Z" }
+      - body: '{"data":{"events":[{"uuid":"case103","eventType":"group.user_membership.remove","published":"2026-01-01T00:00:05Z","target":[{"id":"00u2","type":"User"},{"id":"00g2","type":"UserGroup"}]}]}}'
+        expect: { type: "group.user_membership.remove", subject: "00u2#00g2", time: "2026-01-01T00:00:05Z" }
+      - body: '{"data":{"events":[{"uuid":"case104","eventType":"group.user_membership.add","published":"2026-01-01T00:00:01Z","target":[{"id":"00u2","type":"User"},{"id":"00g2","type":"UserGroup"}]}]}}'
+        expect: { type: "group.user_membership.add", subject: "00u2#00g2", time: "2026-01-01T00:00:01Z", outcome: superseded }
+  - name: two users of an app do not supersede each other
+    requests:
+      - body: '{"data":{"events":[{"uuid":"case105","eventType":"user.authentication.sso","published":"2026-01-01T00:00:09Z","actor":{"id":"00u3"},"target":[{"id":"0oa1","type":"AppInstance"}]}]}}'
+        expect: { type: "user.authentication.sso", subject: "0oa1#00u3", time: "2026-01-01T00:00:09Z" }
+      - body: '{"data":{"events":[{"uuid":"case106","eventType":"user.authentication.sso","published":"2026-01-01T00:00:05Z","actor":{"id":"00u4"},"target":[{"id":"0oa1","type":"AppInstance"}]}]}}'
+        expect: { type: "user.authentication.sso", subject: "0oa1#00u4", time: "2026-01-01T00:00:05Z" }
+  - name: other events are about their first target
+    requests:
+      - body: '{"data":{"events":[{"uuid":"case107","eventType":"device.user.add","published":"2026-01-01T00:00:00Z","actor":{"id":"00u5"},"target":[{"id":"guo1","type":"UDDevice"}]}]}}'
+        expect: { type: "device.user.add", subject: "guo1", time: "2026-01-01T00:00:00Z" }
+      - body: '{"data":{"events":[{"uuid":"case108","eventType":"user.authentication.auth_via_mfa","published":"2026-01-01T00:00:00Z","target":[{"id":"00u5","type":"User"},{"id":"pfd1","type":"AuthenticatorEnrollment"}]}]}}'
+        expect: { type: "user.authentication.auth_via_mfa", subject: "00u5", time: "2026-01-01T00:00:00Z" }

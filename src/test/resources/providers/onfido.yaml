@@ -1,5 +1,7 @@
 title: Onfido
 secret: webhook token
+subject: the check, report, workflow run, task of a run, or other object
+withoutTime: events whose object has no time of start or completion
 examples:
   - evidence: accepted by npm package @onfido/api 6.2.0
     secret: made-up-secret-for-onfido
@@ -13,3 +15,16 @@ examples:
         type: check.completed
         time: "2026-01-01T00:00:00Z"
         subject: made-up-check
+cases:
+  - name: the tasks of two runs do not supersede each other
+    requests:
+      - body: '{"payload":{"resource_type":"workflow_task","action":"workflow_task.completed","object":{"id":"start","workflow_run_id":"run1","completed_at_iso8601":"2026-01-01T00:00:09Z"}}}'
+        expect: { subject: "run1#start", time: "2026-01-01T00:00:09Z" }
+      - body: '{"payload":{"resource_type":"workflow_task","action":"workflow_task.completed","object":{"id":"start","workflow_run_id":"run2","completed_at_iso8601":"2026-01-01T00:00:05Z"}}}'
+        expect: { subject: "run2#start", time: "2026-01-01T00:00:05Z" }
+  - name: the start of a task is older than its completion
+    requests:
+      - body: '{"payload":{"resource_type":"workflow_task","action":"workflow_task.completed","object":{"id":"start","workflow_run_id":"run3","completed_at_iso8601":"2026-01-01T00:00:09Z"}}}'
+        expect: { subject: "run3#start", time: "2026-01-01T00:00:09Z" }
+      - body: '{"payload":{"resource_type":"workflow_task","action":"workflow_task.started","object":{"id":"start","workflow_run_id":"run3","started_at_iso8601":"2026-01-01T00:00:05Z"}}}'
+        expect: { subject: "run3#start", time: "2026-01-01T00:00:05Z", outcome: superseded }

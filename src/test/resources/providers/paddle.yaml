@@ -1,5 +1,7 @@
 title: Paddle
 secret: notification destination's secret key, `pdl_ntfset_…`
+subject: the object, such as the transaction or subscription
+compared: the types of Paddle's Node.js SDK, and the requests in hookdeck/webhook-samples
 examples:
   - evidence: accepted by npm package @paddle/paddle-node-sdk 3.10.0
     secret: made-up-secret-for-paddle
@@ -13,3 +15,12 @@ examples:
         type: transaction.completed
         time: "2026-01-01T00:00:00Z"
         subject: txn_madeup1
+cases:
+  - name: a subscription and its adjustment are separate subjects
+    requests:
+      - body: '{"event_id":"evt_119","event_type":"subscription.updated","occurred_at":"2026-01-01T00:03:00Z","data":{"id":"sub_1"}}'
+        expect: { type: "subscription.updated", subject: "sub_1", time: "2026-01-01T00:03:00Z" }
+      - body: '{"event_id":"evt_120","event_type":"adjustment.created","occurred_at":"2026-01-01T00:02:00Z","data":{"id":"adj_1","subscription_id":"sub_1"}}'
+        expect: { type: "adjustment.created", subject: "adj_1", time: "2026-01-01T00:02:00Z" }
+      - body: '{"event_id":"evt_121","event_type":"subscription.created","occurred_at":"2026-01-01T00:01:00Z","data":{"id":"sub_1"}}'
+        expect: { type: "subscription.created", subject: "sub_1", time: "2026-01-01T00:01:00Z", outcome: superseded }

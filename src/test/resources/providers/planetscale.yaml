@@ -1,5 +1,6 @@
 title: PlanetScale
 secret: webhook secret
+subject: the resource, such as a branch
 examples:
   - source: https://planetscale.com/docs/api/webhooks
     secret: made-up-secret-for-planetscale

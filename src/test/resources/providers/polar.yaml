@@ -1,5 +1,6 @@
 title: Polar
 secret: webhook secret
+subject: the object, such as the order or subscription
 examples:
   - evidence: accepted by npm package @polar-sh/sdk 1.0.1
     secret: made-up-secret-for-polar

@@ -1,5 +1,6 @@
 title: PortOne
 secret: "`whsec_…`"
+subject: the payment; events of billing keys have none
 examples:
   - evidence: accepted by npm package @portone/server-sdk 0.19.0
     secret: whsec_bWFkZS11cC1zZWNyZXQtZm9yLXRlc3Rz

@@ -1,6 +1,7 @@
 title: Pusher Channels
 secret: app's secret
 note: A batch stays one event.
+subject: the channel of the batch's first item
 examples:
   - evidence: accepted by npm package pusher 5.3.4
     secret: made-up-secret-for-pusher

@@ -1,5 +1,6 @@
 title: Replicate
 secret: account's signing secret, `whsec_…`
+subject: the prediction or training
 examples:
   - evidence: accepted by npm package replicate 1.4.0
     secret: whsec_bWFkZS11cC1zZWNyZXQtZm9yLXJlcGxpY2F0ZTAwMDA=
@@ -15,3 +16,15 @@ examples:
         type: succeeded
         time: "2026-01-01T00:00:00Z"
         subject: madeup1
+cases:
+  - name: a report of progress is older than the result
+    requests:
+      - headers: { webhook-id: msg_case132 }
+        body: '{"id":"prediction1","status":"starting","created_at":"2026-01-01T00:00:00Z","started_at":null,"completed_at":null}'
+        expect: { type: "starting", time: "2026-01-01T00:00:00Z" }
+      - headers: { webhook-id: msg_case133 }
+        body: '{"id":"prediction1","status":"succeeded","created_at":"2026-01-01T00:00:00Z","started_at":"2026-01-01T00:00:02Z","completed_at":"2026-01-01T00:00:09Z"}'
+        expect: { type: "succeeded", time: "2026-01-01T00:00:09Z" }
+      - headers: { webhook-id: msg_case134 }
+        body: '{"id":"prediction1","status":"processing","created_at":"2026-01-01T00:00:00Z","started_at":"2026-01-01T00:00:02Z","completed_at":null}'
+        expect: { type: "processing", time: "2026-01-01T00:00:02Z", outcome: superseded }

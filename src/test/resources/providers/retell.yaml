@@ -1,5 +1,6 @@
 title: Retell AI
 secret: API key that has the webhook badge
+subject: the call or chat
 examples:
   - evidence: signed by npm package retell-sdk 5.66.1
     secret: made-up-secret-for-retell

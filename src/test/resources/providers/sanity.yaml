@@ -1,5 +1,6 @@
 title: Sanity
 secret: webhook secret
+subject: the document
 examples:
   - evidence: signed by npm package @sanity/webhook 4.0.4
     secret: made-up-secret-for-sanity

@@ -1,5 +1,7 @@
 title: SendGrid
 secret: verification key of the signed event webhook
+subject: the message to one recipient; otherwise the recipient
+compared: the tests of anymail/django-anymail, and the issues of sendgrid/docs
 examples:
   - evidence: accepted by npm package @sendgrid/eventwebhook 8.0.0
     secret: MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAEiFHMOiDnHpoKVVqgSRhI5KFmSzJRATnxWM2GS+kF1BJ0/dCCkQgiABVUzLEuiBe5s3mIcEfjZd/cwIgYzkKi1w==
@@ -18,3 +20,16 @@ examples:
         type: delivered
         time: "2026-01-01T00:00:00Z"
         subject: madeup.2000
+cases:
+  - name: a delayed bounce without a message id has a subject
+    requests:
+      - body: '[{"event":"bounce","email":"ada@example.com","sg_event_id":"e501","sg_message_id":"","timestamp":1767225601}]'
+        expect: { type: "bounce", time: "2026-01-01T00:00:01Z", subject: "ada@example.com" }
+  - name: an open supersedes an earlier deferral of the same message
+    requests:
+      - body: '[{"event":"open","email":"ada@example.com","sg_event_id":"e502","sg_message_id":"m1.0","timestamp":1767225609}]'
+        expect: { type: "open", time: "2026-01-01T00:00:09Z", subject: "m1.0" }
+      - body: '[{"event":"deferred","email":"ada@example.com","sg_event_id":"e503","sg_message_id":"m1.0","timestamp":1767225601}]'
+        expect: { type: "deferred", time: "2026-01-01T00:00:01Z", subject: "m1.0", outcome: superseded }
+      - body: '[{"event":"dropped","email":"ada@example.com","sg_event_id":"e504","sg_message_id":"m1.1","timestamp":1767225601}]'
+        expect: { type: "dropped", time: "2026-01-01T00:00:01Z", subject: "m1.1" }

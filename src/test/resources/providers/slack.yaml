@@ -1,6 +1,9 @@
 title: Slack
 secret: app's signing secret
 note: Commands and interactions get an empty response. Reply through their `response_url`.
+subject: the message, reaction, membership, file, channel, user or view; otherwise usually the event itself
+withoutTime: commands and interactions
+compared: the event types of slackapi/node-slack-sdk
 examples:
   - evidence: accepted by npm package @slack/bolt 5.2.0
     secret: made-up-secret-for-slack
@@ -14,6 +17,7 @@ examples:
       - id: Ev01
         type: app_mention
         time: "2026-01-01T00:00:00.000100Z"
+        subject: "C01"
   - evidence: accepted by npm package @slack/bolt 5.2.0
     secret: made-up-secret-for-slack
     now: 1767225600
@@ -25,6 +29,7 @@ examples:
     events:
       - id: "463e90411259a5d874dd95f6dbdc70062b9a95bd35fe3fdd179cf0e7361a0997"
         type: block_actions
+        subject: "1.2.madeup"
   - evidence: accepted by npm package @slack/bolt 5.2.0
     secret: made-up-secret-for-slack
     now: 1767225600
@@ -36,6 +41,7 @@ examples:
     events:
       - id: a14fbf055ced5391b75d231216150242eafb00bbf20e0b6d32b0eadfac37af32
         type: "/order"
+        subject: "1.3.madeup"
   - evidence: accepted by npm package @slack/bolt 5.2.0
     secret: made-up-secret-for-slack
     method: POST
@@ -46,3 +52,25 @@ examples:
       X-Slack-Signature: v0=049db30b3f6455fc8d97e4848c600626054d5347983f426f7d7b6e08ae8dcee0
     body: '{"token":"made-up","challenge":"madeup2000","type":"url_verification"}'
     answer: madeup2000
+cases:
+  - name: an edit supersedes only its own message
+    requests:
+      - body: '{"type":"event_callback","event_id":"Ev11","event_time":1767225605,"event":{"type":"message","subtype":"message_changed","channel":"C1","ts":"1767225605.000100","message":{"ts":"1767225600.000100"},"event_ts":"1767225605.000100"}}'
+        expect: { subject: "C1#1767225600.000100" }
+      - body: '{"type":"event_callback","event_id":"Ev12","event_time":1767225600,"event":{"type":"message","channel":"C1","ts":"1767225600.000100","event_ts":"1767225600.000100"}}'
+        expect: { outcome: "superseded" }
+      - body: '{"type":"event_callback","event_id":"Ev13","event_time":1767225601,"event":{"type":"message","channel":"C1","ts":"1767225601.000100","event_ts":"1767225601.000100"}}'
+        expect: { subject: "C1#1767225601.000100" }
+  - name: reactions, members, channels, users and commands have subjects
+    requests:
+      - body: '{"type":"event_callback","event_id":"Ev14","event_time":1767225605,"event":{"type":"reaction_added","user":"U1","reaction":"eyes","item":{"channel":"C2","ts":"1767225600.000100"},"event_ts":"1767225605.000100"}}'
+        expect: { type: "reaction_added", subject: "C2#1767225600.000100#U1:eyes" }
+      - body: '{"type":"event_callback","event_id":"Ev15","event_time":1767225603,"event":{"type":"member_joined_channel","channel":"C2","user":"U1","event_ts":"1767225603.000100"}}'
+        expect: { subject: "C2#U1" }
+      - body: '{"type":"event_callback","event_id":"Ev16","event_time":1767225600,"event":{"type":"channel_rename","channel":{"id":"C2"},"event_ts":"1767225600.000100"}}'
+        expect: { subject: "C2" }
+      - body: '{"type":"event_callback","event_id":"Ev17","event_time":1767225600,"event":{"type":"user_change","user":{"id":"U1"},"event_ts":"1767225600.000100"}}'
+        expect: { subject: "U1" }
+      - headers: { Content-Type: "application/x-www-form-urlencoded" }
+        body: 'command=%2Forder&trigger_id=1.4.madeup'
+        expect: { type: "/order", subject: "1.4.madeup", time: "" }

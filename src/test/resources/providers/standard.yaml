@@ -1,5 +1,7 @@
 title: Standard Webhooks
 secret: "`whsec_…`"
+subject: the value of `data.id`, if there is one
+withoutTime: events without `timestamp`
 examples:
   - evidence: signed by npm package standardwebhooks 1.4.2
     secret: whsec_bWFkZS11cC1zZWNyZXQtZm9yLXN0YW5kYXJkMDAwMDA=

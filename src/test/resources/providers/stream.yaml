@@ -1,6 +1,7 @@
 title: Stream
 secret: app's API secret
 note: Switch the compression of webhooks off in Stream's dashboard.
+subject: the channel or call; otherwise the user
 examples:
   - evidence: accepted by npm package stream-chat 9.53.0
     secret: made-up-secret-for-stream
@@ -15,3 +16,8 @@ examples:
         type: message.new
         time: "2026-01-01T00:00:00Z"
         subject: messaging:orders
+cases:
+  - name: an event outside a channel belongs to its user
+    requests:
+      - body: '{"type":"user.updated","created_at":"2026-01-01T00:00:00Z","user":{"id":"u1"}}'
+        expect: { type: "user.updated", subject: "u1" }

@@ -1,6 +1,7 @@
 title: Supabase
 secret: "a token of your own; give the webhook the header `Authorization: Bearer …`"
 note: "Database webhooks have no id: a change that equals an earlier one is a duplicate, so the table needs a column such as updated_at."
+subject: the table
 examples:
   - source: https://supabase.com/docs/guides/database/webhooks
     secret: made-up-secret-for-supabase

@@ -1,5 +1,7 @@
 title: Surge
 secret: "`whsec_…`"
+subject: the message, call, contact, conversation or campaign
+compared: the webhook types of Surge's Node.js SDK
 examples:
   - evidence: accepted by npm package @surgeapi/node 0.30.0
     secret: whsec_bWFkZS11cC1zZWNyZXQtZm9yLXN1cmdl
@@ -15,3 +17,12 @@ examples:
         type: message.received
         time: "2026-01-01T00:00:00Z"
         subject: msg_madeup2
+cases:
+  - name: calls and contacts have subjects and times
+    requests:
+      - headers: { webhook-id: "msg_call_1" }
+        body: '{"type":"call.ended","timestamp":"2026-01-01T00:00:00Z","data":{"id":"call_1"}}'
+        expect: { type: "call.ended", subject: "call_1", time: "2026-01-01T00:00:00Z" }
+      - headers: { webhook-id: "msg_ctc_1" }
+        body: '{"type":"contact.opted_out","timestamp":"2026-01-01T00:00:00Z","data":{"id":"ctc_1"}}'
+        expect: { type: "contact.opted_out", subject: "ctc_1", time: "2026-01-01T00:00:00Z" }

@@ -1,5 +1,7 @@
 title: Tailscale
 secret: webhook secret
+subject: the node or user; otherwise the tailnet
+compared: Tailscale's documentation (read in a copy)
 examples:
   - source: https://tailscale.com/docs/features/webhooks
     secret: made-up-secret-for-tailscale
@@ -19,3 +21,10 @@ examples:
         time: "2026-01-01T00:00:00Z"
         subject: nMadeUp1
         schemaVersion: "1"
+cases:
+  - name: events without a node have a subject
+    requests:
+      - body: '[{"timestamp":"2026-01-01T00:00:00Z","version":1,"type":"userRoleUpdated","tailnet":"made-up.example","data":{"user":"ada@made-up.example"}}]'
+        expect: { subject: "ada@made-up.example" }
+      - body: '[{"timestamp":"2026-01-01T00:00:00Z","version":1,"type":"policyUpdate","tailnet":"made-up.example","data":{"newPolicy":"{}"}}]'
+        expect: { subject: "made-up.example" }

@@ -1,5 +1,6 @@
 title: Telnyx
 secret: account's public key
+subject: the call session, or the object, such as the message or fax
 examples:
   - evidence: accepted by npm package telnyx 7.24.0
     secret: xnxvS9UtIxtkMvmCjqGuVMEtiWAxO8qxOuCtAAVIZqs=
@@ -14,3 +15,8 @@ examples:
         type: message.received
         time: "2026-01-01T00:00:00.000+00:00"
         subject: madeup1
+cases:
+  - name: a fax has a subject
+    requests:
+      - body: '{"data":{"id":"e1","event_type":"fax.delivered","occurred_at":"2026-01-01T00:00:00Z","payload":{"fax_id":"f1"}}}'
+        expect: { type: "fax.delivered", subject: "f1" }

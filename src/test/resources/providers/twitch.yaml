@@ -1,6 +1,7 @@
 title: Twitch
 secret: webhook secret
 note: "A revoked subscription has the type `revocation.<type>`."
+subject: the broadcaster; otherwise the user or subscription
 examples:
   - source: https://dev.twitch.tv/docs/eventsub/handling-webhook-events
     secret: made-up-secret-for-twitch
@@ -48,3 +49,12 @@ examples:
       Twitch-Eventsub-Message-Signature: sha256=c11897ad56ce42ea8d413cddf03e3aa03d8e2c6783482fbbd105854e5beed980
     body: '{"challenge":"madeup2000","subscription":{"id":"madeup","type":"channel.follow","version":"2"}}'
     answer: madeup2000
+cases:
+  - name: raids and users have subjects
+    requests:
+      - headers: { Twitch-Eventsub-Message-Id: "m31", Twitch-Eventsub-Message-Type: "notification" }
+        body: '{"subscription":{"id":"s31","type":"channel.raid","version":"1"},"event":{"to_broadcaster_user_id":"31"}}'
+        expect: { type: "channel.raid", subject: "31" }
+      - headers: { Twitch-Eventsub-Message-Id: "m32", Twitch-Eventsub-Message-Type: "notification" }
+        body: '{"subscription":{"id":"s32","type":"user.update","version":"1"},"event":{"user_id":"32"}}'
+        expect: { type: "user.update", subject: "32" }

@@ -1,6 +1,7 @@
 title: Vapi
 secret: token of a Bearer credential, or of the header `X-Vapi-Secret`
 note: Not for messages that need an answer, such as tool-calls and assistant-request.
+subject: the call
 examples:
   - source: https://docs.vapi.ai/server-url/server-authentication
     secret: made-up-secret-for-vapi

@@ -1,5 +1,6 @@
 title: Viber
 secret: bot's authentication token
+subject: the user
 examples:
   - evidence: accepted by npm package viber-bot 1.0.18
     secret: made-up-secret-for-viber

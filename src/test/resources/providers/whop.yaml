@@ -1,6 +1,7 @@
 title: Whop
 secret: secret, `ws_…`
 note: "Webhooks of API version v1; the older v2 and v5 are signed differently."
+subject: the object, such as the payment or membership
 examples:
   - evidence: accepted by npm package @whop/sdk 0.0.42
     secret: ws_made-up

@@ -1,6 +1,8 @@
 title: Wise
 secret: Wise's public key, from its documentation
 note: "Wise signs for all its customers with one key: check that subscription_id is yours. A test notification has the type `test.<type>`."
+subject: the transfer, balance, card transaction or other resource, if it has an id
+withoutTime: some events, such as active cases
 examples:
   - source: https://docs.wise.com/guides/developer/webhooks/event-handling
     secret: "-----BEGIN PUBLIC KEY-----\nMIIBIjANBgkqhkiG9w0BAQEFAAOCAQ8AMIIBCgKCAQEArdehzrR72gKGSvXU/aQd\noI/VRLZCdspgj3yIstEIfwt5RwQnEhWkfD3ZOwYMMJi+xE+cbDVrs9L9RATy6nvc\n17nToBUmNjAGyq7f6qzbVuOd0I56cQiip4rr3U0pP/ClHDfX8Vw1lj3XVSZRzmSd\nhYSbKoSxUcI4dK72/9gT2tWg7WVVzB+FT6MY0SCattumU6KfikGaRBUESh4z5a4Y\nrt08GhpbDFP3vKVlUCoeES4edeahuGKrVZhJv91xK2VauLf0/5hwgD5bpJej7YJE\nakeVwr2YnPiY1v3Qnxei6kUc9RSjO51xLwQgpehbZcTRzZzOM4bXjGD0TVjvWKaw\nuwIDAQAB\n-----END PUBLIC KEY-----\n"
@@ -29,3 +31,20 @@ examples:
         time: "2026-01-01T00:00:00Z"
         subject: "2000"
         schemaVersion: "2.0.0"
+cases:
+  - name: an account's balances and payments do not supersede each other
+    requests:
+      - body: '{"event_type":"balances#update","data":{"resource":{"id":5},"balance_id":63,"occurred_at":"2026-01-01T00:03:00Z"}}'
+        expect: { type: "balances#update", subject: "63", time: "2026-01-01T00:03:00Z" }
+      - body: '{"event_type":"balances#update","data":{"resource":{"id":5},"balance_id":62,"occurred_at":"2026-01-01T00:02:00Z"}}'
+        expect: { type: "balances#update", subject: "62", time: "2026-01-01T00:02:00Z" }
+      - body: '{"event_type":"account-details-payment#state-change","data":{"resource":{"id":63},"transfer":{"id":"t1"},"occurred_at":"2026-01-01T00:01:00Z"}}'
+        expect: { type: "account-details-payment#state-change", subject: "t1", time: "2026-01-01T00:01:00Z" }
+  - name: events in other forms have a subject and a time
+    requests:
+      - body: '{"event_type":"transfers#payout-failure","data":{"transfer_id":71,"occurred_at":"2026-01-01T00:01:00Z"}}'
+        expect: { type: "transfers#payout-failure", subject: "71", time: "2026-01-01T00:01:00Z" }
+      - body: '{"event_type":"cards#transaction-state-change","data":{"transaction_id":72,"occurred_at":"2026-01-01T00:01:00Z"}}'
+        expect: { type: "cards#transaction-state-change", subject: "72", time: "2026-01-01T00:01:00Z" }
+      - body: '{"event_type":"batch-payment-initiations#state-change","data":{"resource":{"id":73},"occurredAt":"2026-01-01T00:01:00Z"}}'
+        expect: { type: "batch-payment-initiations#state-change", subject: "73", time: "2026-01-01T00:01:00Z" }

@@ -1,6 +1,9 @@
 title: WooCommerce
 secret: webhook secret
 note: WooCommerce does not retry. A webhook's deliveries within one second share their delivery id.
+subject: the order, product, coupon or customer; an action's argument if it is a single value
+withoutTime: deletions and actions
+compared: the source of woocommerce/woocommerce, and the requests in hookdeck/webhook-samples
 examples:
   - evidence: signed by WordPress plugin WooCommerce 2.4.7
     secret: made-up-secret-for-woocommerce
@@ -24,3 +27,28 @@ examples:
       Content-Type: application/x-www-form-urlencoded
     body: webhook_id=7
     answer: ok
+cases:
+  - name: a customer does not supersede the order with the same number
+    requests:
+      - headers: { X-WC-Webhook-Topic: "customer.updated", X-WC-Webhook-Resource: "customer", X-WC-Webhook-Delivery-ID: "delivery113" }
+        body: '{"id":21,"date_modified_gmt":"2026-01-01T00:02:00"}'
+        expect: { type: "customer.updated", subject: "customer/21", time: "2026-01-01T00:02:00Z" }
+      - headers: { X-WC-Webhook-Topic: "order.updated", X-WC-Webhook-Resource: "order", X-WC-Webhook-Delivery-ID: "delivery114" }
+        body: '{"id":21,"date_modified_gmt":"2026-01-01T00:01:00"}'
+        expect: { type: "order.updated", subject: "21", time: "2026-01-01T00:01:00Z" }
+  - name: an action's subject is its argument
+    requests:
+      - headers: { X-WC-Webhook-Topic: "action.woocommerce_payment_complete", X-WC-Webhook-Resource: "action", X-WC-Webhook-Delivery-ID: "delivery115" }
+        body: '{"action":"woocommerce_payment_complete","arg":22}'
+        expect: { type: "action.woocommerce_payment_complete", subject: "22", time: "" }
+  - name: a product keeps its subject until it is deleted
+    requests:
+      - headers: { X-WC-Webhook-Topic: "product.updated", X-WC-Webhook-Resource: "product", X-WC-Webhook-Delivery-ID: "delivery116" }
+        body: '{"id":23,"date_modified_gmt":"2026-01-01T00:02:00"}'
+        expect: { type: "product.updated", subject: "23", time: "2026-01-01T00:02:00Z" }
+      - headers: { X-WC-Webhook-Topic: "product.created", X-WC-Webhook-Resource: "product", X-WC-Webhook-Delivery-ID: "delivery117" }
+        body: '{"id":23,"date_modified_gmt":"2026-01-01T00:01:00"}'
+        expect: { type: "product.created", subject: "23", time: "2026-01-01T00:01:00Z", outcome: superseded }
+      - headers: { X-WC-Webhook-Topic: "product.deleted", X-WC-Webhook-Resource: "product", X-WC-Webhook-Delivery-ID: "delivery118" }
+        body: '{"id":23}'
+        expect: { type: "product.deleted", subject: "23", time: "" }

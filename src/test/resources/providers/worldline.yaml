@@ -1,5 +1,6 @@
 title: Worldline
 secret: secret webhook key
+subject: the payment, refund, payout or token
 examples:
   - evidence: accepted by npm package onlinepayments-sdk-nodejs 6.2.0
     secret: made-up-secret-for-worldline

@@ -1,5 +1,9 @@
 title: Zendesk
 secret: signing secret
+note: 'You write the body of a trigger or automation. Its members `type` (by default `trigger`), `subject` and `time` become the attributes, so put the ticket''s id in `subject`, not its title.'
+subject: the ticket, user, article or other resource; for a trigger, the `subject` in your body
+withoutTime: triggers and automations, unless your body has `time`
+compared: Zendesk's reference of event types
 examples:
   - source: https://developer.zendesk.com/documentation/webhooks/verifying/
     secret: made-up-secret-for-zendesk
@@ -16,3 +20,15 @@ examples:
         time: "2026-01-01T00:00:00Z"
         subject: zen:ticket:7
         schemaVersion: "2022-11-06"
+cases:
+  - name: each resource has its own order
+    requests:
+      - headers: { X-Zendesk-Webhook-Invocation-Id: "516" }
+        body: '{"type":"zen:event-type:article.unpublished","id":"e516","time":"2026-01-01T00:00:09Z","subject":"zen:article:11"}'
+        expect: { type: "zen:event-type:article.unpublished", time: "2026-01-01T00:00:09Z", subject: "zen:article:11" }
+      - headers: { X-Zendesk-Webhook-Invocation-Id: "517" }
+        body: '{"type":"zen:event-type:user.active_changed","id":"e517","time":"2026-01-01T00:00:01Z","subject":"zen:user:11"}'
+        expect: { type: "zen:event-type:user.active_changed", time: "2026-01-01T00:00:01Z", subject: "zen:user:11" }
+      - headers: { X-Zendesk-Webhook-Invocation-Id: "518" }
+        body: '{"type":"zen:event-type:article.published","id":"e518","time":"2026-01-01T00:00:01Z","subject":"zen:article:11"}'
+        expect: { type: "zen:event-type:article.published", time: "2026-01-01T00:00:01Z", subject: "zen:article:11", outcome: superseded }

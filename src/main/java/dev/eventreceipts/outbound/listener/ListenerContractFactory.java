@@ -23,6 +23,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.util.Assert;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -30,6 +32,8 @@ import tools.jackson.databind.json.JsonMapper;
 final class ListenerContractFactory {
 
     private static final Pattern LISTENER_ID = Pattern.compile("[\\w@.-]{1,200}");
+
+    private static final Logger log = LoggerFactory.getLogger(ListenerContractFactory.class);
 
     private ListenerContractFactory() {}
 
@@ -53,6 +57,10 @@ final class ListenerContractFactory {
                 ? null
                 : new JacksonBinding(annotation.id(), payloadType, findStyle(annotation, producers, host), host);
         List<Field> fields = binding == null ? List.of() : binding.fields(annotation.key(), annotation.by());
+        if (annotation.key().equals("subject")
+                && fields.stream().noneMatch(field -> field.name().equals("subject"))) {
+            producers.forEach(producer -> warnIfWithoutSubject(annotation.id(), producer));
+        }
         return new ConsumerContract(
                 annotation.id(),
                 List.of(annotation.from()),
@@ -70,6 +78,15 @@ final class ListenerContractFactory {
                 stripeTypes.isEmpty() ? binding : new StripeBinding(annotation, stripeTypes, binding, producers),
                 false,
                 List.of());
+    }
+
+    private static void warnIfWithoutSubject(String listener, Producer producer) {
+        if (producer instanceof Provider provider && provider.definition().subject() == null) {
+            log.warn(
+                    "The listener {} orders by subject, but the definition of {} has no subject, so the listener rejects all events of that producer. Name a component of its record as the key instead",
+                    listener,
+                    producer.name());
+        }
     }
 
     private static @Nullable Ordering findOrdering(WebhookListener annotation, List<Field> fields) {

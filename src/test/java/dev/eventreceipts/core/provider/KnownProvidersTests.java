@@ -54,7 +54,8 @@ class KnownProvidersTests {
         assertThat(example.check(
                         example.body(), example.secret(), scheme.tolerance().toSeconds() + 2))
                 .isEqualTo(scheme.timestamp() == null ? "valid" : "expired-signature");
-        if (scheme.value().toString().matches(".*(hex|base64).*")) {
+        boolean signsOnlyQuery = example.provider().equals("mercadopago"); // The list of providers says so.
+        if (!signsOnlyQuery && scheme.value().toString().matches(".*(hex|base64).*")) {
             assertThat(example.check(example.body().replace('0', '1') + " ", example.secret(), 0))
                     .isNotEqualTo("valid");
         }

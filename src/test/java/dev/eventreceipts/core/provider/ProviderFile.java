@@ -24,8 +24,21 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
  * @param title the provider's name as its makers write it
  * @param secret which of the provider's credentials users must configure
  * @param note anything else that users must know; optional
+ * @param subject what the subject of its events is; absent if the definition has none
+ * @param withoutTime which events lack a time, if only some do
+ * @param compared the source with which ids, types, subjects and times were compared, over several event types;
+ *     optional
+ * @param cases see {@link ProviderCasesIntegrationTests}; optional
  */
-record ProviderFile(String title, String secret, String note, List<Example> examples) {
+record ProviderFile(
+        String title,
+        String secret,
+        String note,
+        String subject,
+        String withoutTime,
+        String compared,
+        List<Example> examples,
+        List<Case> cases) {
 
     private static final YAMLMapper YAML = YAMLMapper.builder()
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
@@ -105,6 +118,24 @@ record ProviderFile(String title, String secret, String note, List<Example> exam
         }
     }
 
+    record Case(String name, List<Request> requests) {}
+
+    /**
+     * An unsigned request with one event.
+     *
+     * @param age how many seconds ago it was signed
+     * @param expect attributes of the event, empty for an absent one, and its {@code outcome}: {@code delivered} (the
+     *     default), {@code duplicate} or {@code superseded}
+     */
+    record Request(Map<String, String> headers, String query, Long age, String body, Map<String, String> expect) {
+
+        Request {
+            headers = Objects.requireNonNullElse(headers, Map.of());
+            age = Objects.requireNonNullElse(age, 0L);
+            expect = Objects.requireNonNullElse(expect, Map.of());
+        }
+    }
+
     /** The providers to test: the one that {@code -Dprovider} names, or else all. */
     static List<String> selectedProviders() {
         String selected = System.getProperty("provider");
@@ -142,7 +173,11 @@ record ProviderFile(String title, String secret, String note, List<Example> exam
                 file.title,
                 file.secret,
                 Objects.toString(file.note, ""),
-                file.examples.stream().map(Example::signIfUnsigned).toList());
+                file.subject,
+                file.withoutTime,
+                file.compared,
+                file.examples.stream().map(Example::signIfUnsigned).toList(),
+                Objects.requireNonNullElse(file.cases, List.of()));
     }
 
     Stream<Example> withEvents() {

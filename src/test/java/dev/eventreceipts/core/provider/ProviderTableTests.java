@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -34,18 +35,30 @@ class ProviderTableTests {
             - **Body signed.** With *no*, the request's credentials are valid for any event.
             - **Unsigned attributes** can be changed. With a changed id, the same data counts as a new event.
 
-            ## Verified
+            ## Signature verified
 
             For these %d providers, a test checks our definition against a request that the provider's own library or program has
             signed or accepted, or that the provider has published. [The provider's file](../../test/resources/providers) names the
-            evidence. It covers the signature, but not which fields become the event's id, type and subject. No test calls a hosted provider.
+            evidence. It covers only the signature; [the last table](#events) is about the rest of a definition. No test calls a hosted provider.
 
             %s
-            ## Defined, but not verified
+            ## Signature not verified
 
             No library or signed example was available for these %d providers, so their test requests are our own. Send a test
             webhook before you rely on one of them.
 
+            %s
+            ## Events
+
+            A definition also chooses each event's id, type, subject and time. For %d providers, these were compared with the named source, over several
+            event types. Few sources show what changes in a retry.
+
+            A listener with `key = "subject"` rejects an event without a subject. [`LATEST`](../duplicates.md#process-events-in-order) skips an event if a newer
+            one with the same subject has run, so do not use it where each event matters, as with the messages of a chat. For events without a time, it can
+            only use the order of arrival.
+
+            | Provider | Subject | `LATEST` uses the arrival for | Events compared with |
+            |---|---|---|---|
             %s""";
 
     private static final String HEADER = """
@@ -65,13 +78,18 @@ class ProviderTableTests {
                         verified.size(),
                         table(verified),
                         others.size(),
-                        table(others)));
+                        table(others),
+                        countCompared(),
+                        ProviderDefinition.knownProviders().stream()
+                                .map(ProviderTableTests::rowOfEvents)
+                                .collect(joining())));
     }
 
     @Test
     void readmeDoesNotOverstateTheNumbers() throws IOException {
         assertThat(Files.readString(Project.file("README.md")))
-                .contains("[more than 100 providers]", "More than 80 of them are verified");
+                .contains("[more than 100 providers]", "The signatures of more than 80", "the events of more than 40");
+        assertThat(countCompared()).isGreaterThan(40);
         assertThat(ProviderDefinition.knownProviders()).hasSizeGreaterThan(100);
         assertThat(findProviders(true)).hasSizeGreaterThan(80);
     }
@@ -93,6 +111,26 @@ class ProviderTableTests {
         String protection = describe(ForgedWebhookTests.findUnsigned(provider));
         return "| %s | `%s` | %s | %s | %s |\n"
                 .formatted(file.title(), provider, file.secret(), protection, file.note());
+    }
+
+    private static long countCompared() {
+        return ProviderDefinition.knownProviders().stream()
+                .filter(provider -> ProviderFile.of(provider).compared() != null)
+                .count();
+    }
+
+    private static String rowOfEvents(String provider) {
+        ProviderFile file = ProviderFile.of(provider);
+        ProviderDefinition definition = ProviderDefinition.valueOf(provider);
+        assertThat(file.subject() != null)
+                .as("%s.yaml has the key subject if its definition has one", provider)
+                .isEqualTo(definition.subject() != null);
+        return "| %s | %s | %s | %s |\n"
+                .formatted(
+                        file.title(),
+                        Objects.toString(file.subject(), "none"),
+                        definition.time() == null ? "all events" : Objects.toString(file.withoutTime(), "-"),
+                        Objects.toString(file.compared(), "not compared"));
     }
 
     /** The columns "replay protection", "body signed" and "unsigned attributes". */

@@ -24,11 +24,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
@@ -459,10 +462,32 @@ class ListenerRegistryTests {
                         "reading is misconfigured");
     }
 
+    static class BySubject {
+        @WebhookListener(id = "ordered", type = "a", key = "subject")
+        void on() {}
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void startupWarnsOfOrderingByASubjectThatTheProviderLacks(CapturedOutput log) {
+        find(
+                new BySubject(),
+                TestProducers.of(
+                        "github.secrets=made-up-for-this-test",
+                        "acme.tokens=" + "a".repeat(64),
+                        "acme.webhook.id={/id}"));
+
+        assertThat(log).containsOnlyOnce("ordered orders by subject").contains("the definition of acme has no subject");
+    }
+
     private static ListenerRegistry find(Object bean) {
+        return find(bean, PRODUCERS);
+    }
+
+    private static ListenerRegistry find(Object bean, ProducerRegistry producers) {
         var application = new GenericApplicationContext();
         application.getBeanFactory().registerSingleton("bean", bean);
         application.refresh();
-        return new ListenerRegistry(new Host(application), PRODUCERS);
+        return new ListenerRegistry(new Host(application), producers);
     }
 }

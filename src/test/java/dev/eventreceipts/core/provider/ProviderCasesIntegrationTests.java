@@ -1,0 +1,126 @@
+package dev.eventreceipts.core.provider;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.eventreceipts.EventOrder;
+import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.Receiver;
+import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.core.provider.ProviderFile.Request;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.springframework.http.HttpHeaders;
+
+/** Sends the cases of each {@link ProviderFile} to a listener that wants only the latest event of each subject. */
+class ProviderCasesIntegrationTests {
+
+    private static final String HOST = "https://hooks.example";
+    private static final Map<String, SigningKey> KEYS = new HashMap<>();
+
+    private static RunningReceiver running;
+    private static Receiver operator;
+
+    static class Latest {
+        @WebhookListener(id = "latest", type = "*", versions = "*", key = "subject", order = EventOrder.LATEST)
+        void on() {}
+    }
+
+    @BeforeAll
+    static void start() {
+        List<String> settings = new ArrayList<>(List.of("--spring.config.additional-location=classpath:secured.yaml"));
+        for (String provider : ProviderFile.selectedProviders()) {
+            if (!ProviderFile.of(provider).cases().isEmpty()) {
+                ProviderDefinition definition = ProviderDefinition.valueOf(provider);
+                KEYS.put(provider, definition.generateSigningKey().orElseThrow());
+                String prefix = "--event-receipts.producers." + provider;
+                settings.add(prefix + ".secrets=" + KEYS.get(provider).secret());
+                if (definition.signsUrl()) {
+                    settings.add(prefix + ".url=" + HOST + "/webhooks/" + provider);
+                }
+            }
+        }
+        running = RunningReceiver.start(
+                PostgresServer.newDatabase(),
+                beans -> beans.registerBean(Latest.class),
+                settings.toArray(String[]::new));
+        operator = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", UTF_8));
+    }
+
+    @AfterAll
+    static void stop() {
+        running.close();
+    }
+
+    static Stream<Arguments> cases() {
+        return ProviderFile.selectedProviders().stream()
+                .flatMap(provider -> ProviderFile.of(provider).cases().stream()
+                        .map(each -> Arguments.argumentSet(provider + ": " + each.name(), provider, each.requests())));
+    }
+
+    @ForEachProvider
+    @MethodSource("cases")
+    void eachRequestHasTheExpectedAttributesAndOutcome(String provider, List<Request> requests) {
+        for (Request request : requests) {
+            Map<String, String> expected = new HashMap<>(request.expect());
+            expected.putIfAbsent("outcome", "delivered");
+
+            assertThat(deliver(provider, request))
+                    .as("%s: %s", provider, request.body())
+                    .containsAllEntriesOf(expected);
+        }
+    }
+
+    /**
+     * Returns the attributes and the outcome of the event. They come from its receipt, because some providers get a
+     * fixed response.
+     */
+    private static Map<String, String> deliver(String provider, Request request) {
+        ProviderDefinition definition = ProviderDefinition.valueOf(provider);
+        var webhook = new OutgoingWebhook(
+                definition,
+                StoredRequest.withQuery(HOST + "/webhooks/" + provider, request.query()),
+                request.headers(),
+                request.body().getBytes(UTF_8));
+        webhook.sign(KEYS.get(provider), Instant.now().minusSeconds(request.age()));
+        var event = definition
+                .splitter()
+                .toDeliveries(provider, webhook.read(), List.of())
+                .get(0);
+        String search = "/receipts?source=urn:webhook:%s&id=%s"
+                .formatted(
+                        provider,
+                        Receiver.encode(
+                                String.valueOf(definition.attributes("", event).get("id"))));
+        Response before = operator.get(search);
+
+        Response response = running.client()
+                .post(webhook.urlWithQuery().substring(HOST.length()), webhook.headers(), webhook.body());
+
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        String href = operator.get(search).at("/items/0/href");
+        assertThat(href).as(response.text()).isNotEmpty();
+        Response receipt = await().atMost(Duration.ofSeconds(30))
+                .until(() -> operator.get(href), found -> !found.at("/outcome").equals("pending"));
+        Map<String, String> actual = new HashMap<>(Map.of("outcome", receipt.at("/outcome")));
+        if (!before.at("/items/0/href").isEmpty()) {
+            actual.put(
+                    "outcome",
+                    receipt.at("/duplicates").equals(before.at("/items/0/duplicates")) ? "conflict" : "duplicate");
+        }
+        List.of("id", "type", "subject", "time").forEach(name -> actual.put(name, receipt.at("/event/" + name)));
+        return actual;
+    }
+}
