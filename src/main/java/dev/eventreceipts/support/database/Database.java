@@ -78,8 +78,8 @@ public class Database implements AutoCloseable {
                 ? new H2Dialect(settings.allowInMemory() || isTest)
                 : choosePostgresDialect(jdbc, schema, settings.allowFsyncOff() || isTest);
         this.shared = new SqlWriter(dialect, dataSource, MAX_IDLE_TIME);
-        shared.insertIfEmpty("event_receipts_turn", "id", 1);
         dialect.ensureDurability(jdbc);
+        shared.insertIfEmpty("event_receipts_turn", "id", 1);
         var manager = (JpaTransactionManager) Objects.requireNonNull(transactions.getTransactionManager());
         manager.setJpaDialect(new TransactionSettings(dialect));
 
