@@ -293,7 +293,10 @@ class HostApplicationIntegrationTests {
         Auditor auditor = application.getBean(Auditor.class);
         await().atMost(Duration.ofSeconds(30)).until(() -> auditor.seen.containsKey(event));
         List<Receipt> seen = auditor.seen.getOrDefault(event, List.of());
-        assertThat(seen).hasSize(3).containsOnly(seen.get(0));
+        assertThat(seen).extracting(Receipt::attempt).containsExactly(1, 0, 0);
+        assertThat(seen)
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("attempt")
+                .containsOnly(seen.get(0));
         Receipt receipt = seen.get(0);
         assertThat(receipt.consumer()).isEqualTo("audit");
         assertThat(receipt.source()).isEqualTo(Receiver.SOURCE);

@@ -408,7 +408,7 @@ class NotificationIntegrationTests {
 
         post("the-new-secret", event);
         checkForChanges();
-        backdate("producer", "failure_from", "name = 'ci'", "61 seconds");
+        backdate("producer", "failure_from", "name = 'ci'", "10 minutes");
         first.client().post("/webhooks/ci", Map.of("X-Token", "the-new-secret"), event);
         post("the-new-secret", event);
 
@@ -438,7 +438,7 @@ class NotificationIntegrationTests {
             post("a-third-secret", event);
         }
         checkForChanges();
-        backdate("producer", "failure_from", "name = 'ci'", "61 seconds");
+        backdate("producer", "failure_from", "name = 'ci'", "10 minutes");
         eventually(() -> assertThat(messagesAbout(title)).hasSize(2).allMatch(text -> text.contains("Configure the")));
 
         String dismiss = page.replace("/console", "") + "/dismiss";
