@@ -48,24 +48,8 @@ public interface EventReceipts {
      *
      * @param scope the events to erase
      * @param reason the reason for the erasure, which is written to the audit log
-     * @return the id of the erasure, for {@link #findErasure}
+     * @return the id of the erasure, whose progress the REST API shows at <code>/erasures/{id}</code>
      * @throws IllegalArgumentException if the reason is blank
      */
     UUID erase(Erasure.Scope scope, String reason);
-
-    /**
-     * Reports what {@link #erase} would remove, without changing anything.
-     *
-     * @param scope the events to search for
-     * @return counts and examples of the matching events
-     */
-    Erasure.Preview previewErasure(Erasure.Scope scope);
-
-    /**
-     * Finds an erasure and its progress.
-     *
-     * @param id the id that {@link #erase} returned
-     * @return the erasure; empty if it does not exist, or if the transaction that started it has not committed yet
-     */
-    Optional<Erasure> findErasure(UUID id);
 }

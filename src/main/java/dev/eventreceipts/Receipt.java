@@ -31,6 +31,17 @@ public interface Receipt {
     /** {@return the event's <code>id</code>} */
     String eventId();
 
+    /** {@return the event's <code>type</code>} */
+    String type();
+
+    /**
+     * Returns the event's {@code subject}.
+     *
+     * @return the subject; null if the event has none, or if retention or an erasure has removed the event's data
+     */
+    @Nullable
+    String subject();
+
     /** {@return the name of the producer that first delivered the event, or null if no producers are configured} */
     @Nullable
     String producer();

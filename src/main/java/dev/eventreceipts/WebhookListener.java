@@ -37,8 +37,8 @@ import java.lang.annotation.Target;
  *
  * <p>These methods must differ in {@link #type} or {@link #versions}, so that no event matches two of them, and each
  * has its own {@link #when}. All other attributes must be equal, and so must the isolation and the timeout of
- * {@code @Transactional}. If {@link #key} or {@link #by} names a component, each record must have it. Otherwise startup
- * fails.
+ * {@code @Transactional}. If {@link #key} or {@link #orderBy} names a component, each record must have it. Otherwise
+ * startup fails.
  *
  * <p>In addition to the parameter that Jackson reads, or instead of it, the method may declare parameters for the
  * {@link Receipt}, the {@link io.cloudevents.CloudEvent}, and the whole body as a
@@ -130,7 +130,7 @@ public @interface WebhookListener {
      *
      * @return the name of an integer component of the record; empty to order by time
      */
-    String by() default "";
+    String orderBy() default "";
 
     /**
      * The time limit for one transaction. After it, the transaction is rolled back, and the event is retried. A call

@@ -104,10 +104,7 @@ class ApplicationStartIntegrationTests {
             assertThat(log).contains(TRIAL, "Only the sample contract", ":" + program.port() + "/webhooks/github");
 
             Response preview = stranger.as(generatedLogin(log))
-                    .post(
-                            "/replays",
-                            Map.of("Content-Type", "application/json"),
-                            "{\"rejections\": {}, \"preview\": true}");
+                    .post("/replays/preview", Map.of("Content-Type", "application/json"), "{\"rejections\": {}}");
             assertThat(preview.status()).isEqualTo(200);
         }
     }

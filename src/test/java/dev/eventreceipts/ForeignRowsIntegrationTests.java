@@ -123,7 +123,7 @@ class ForeignRowsIntegrationTests {
 
         deliver();
 
-        assertPagesWork("/outbox", "/console/receipts/" + receipt);
+        assertPagesWork("/messages", "/console/receipts/" + receipt);
     }
 
     @Test

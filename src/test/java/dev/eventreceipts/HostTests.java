@@ -117,7 +117,7 @@ class HostTests {
         assertOneSale(user, id);
         String receipt =
                 operator.get("/receipts?source=urn:checkout:shop:1&id=" + id).at("/items/0/id");
-        Response message = operator.get("/outbox/" + receipt);
+        Response message = operator.get("/messages/" + receipt);
         assertThat(message.at("/outcome")).isEqualTo("delivered");
         assertThat(message.at("/attempts")).isEqualTo(status.equals("paid") ? "1" : "2");
     }

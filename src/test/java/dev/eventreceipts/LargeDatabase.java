@@ -74,14 +74,14 @@ public final class LargeDatabase {
                 /rejections?producer=unknown&reason=schema-version-not-accepted&consumer=orders-projection@1&schemaVersion=3&type=com.example.order.status.changed
                 /incidents
                 /target-failures
-                /outbox
-                /outbox?outcome=uncertain
-                /outbox?consumer=unknown
+                /messages
+                /messages?outcome=uncertain
+                /messages?consumer=unknown
                 /audit
                 /audit?operator=ada&action=replay
                 /replays
-                POST /replays {"preview":true,"rejections":{}}
-                POST /replays {"preview":true,"rejections":{"schemaVersion":"3","from":"2020-01-01T00:00:00Z"}}
+                POST /replays/preview {"rejections":{}}
+                POST /replays/preview {"rejections":{"schemaVersion":"3","from":"2020-01-01T00:00:00Z"}}
                 /console
                 /console/chart?hours=24
                 /console/events

@@ -191,7 +191,7 @@ class LargeDatabaseIntegrationTests {
                     .hasSize(RARE_EVENTS);
             assertThat(receiver.get("/rejections?subject=order-77").at("/items/0/event/id"))
                     .isEqualTo("rejected-77");
-            assertThat(receiver.get("/outbox?id=old-181000").at("/items/0/event/id"))
+            assertThat(receiver.get("/messages?id=old-181000").at("/items/0/event/id"))
                     .isEqualTo("old-181000");
             assertThat(receiver.get("/events.jsonl?source=" + PARTNER).text()).hasLineCount(RARE_EVENTS);
 
@@ -290,7 +290,7 @@ class LargeDatabaseIntegrationTests {
                     .contains("applied to 1,000 events at once", "follow in the background");
             submit("/console/incident/dismiss" + LARGEST_INCIDENT, "why=old&shownAt=" + Instant.now());
 
-            awaitEmpty("/outbox?target=billing&outcome=failed");
+            awaitEmpty("/messages?target=billing&outcome=failed");
             awaitEmpty("/rejections" + LARGEST_INCIDENT + "&resolution=open");
         }
 
@@ -304,7 +304,7 @@ class LargeDatabaseIntegrationTests {
                     .single();
             beginCounting();
 
-            Response decided = send("POST /outbox/dismiss?target=billing&outcome=retrying {\"reason\":\"given up\"}");
+            Response decided = send("POST /messages/dismiss?target=billing&outcome=retrying {\"reason\":\"given up\"}");
             running.close();
             assertThat(decided.status()).isEqualTo(202);
             assertThat(jdbc.sql("select state from event_receipts_job where reason = 'given up'")
@@ -314,7 +314,7 @@ class LargeDatabaseIntegrationTests {
 
             start("--event-receipts.retention.data=200d", "--event-receipts.retention.receipts=200d");
 
-            awaitEmpty("/outbox?target=billing&outcome=retrying");
+            awaitEmpty("/messages?target=billing&outcome=retrying");
             assertThat(countDismissed("given up")).isEqualTo(pending);
         }
 
@@ -361,7 +361,7 @@ class LargeDatabaseIntegrationTests {
                     .pollInterval(Duration.ofMillis(250))
                     .untilAsserted(
                             () -> assertThat(receiver.get(listing + "&limit=1").text())
-                                    .isEqualTo("{\"items\":[],\"next\":null}"));
+                                    .isEqualTo("{\"items\":[]}"));
         }
     }
 
@@ -396,7 +396,7 @@ class LargeDatabaseIntegrationTests {
             long messages = pending.single();
             beginCounting();
 
-            send("POST /outbox/dismiss?target=billing&outcome=retrying {\"reason\":\"old\"}");
+            send("POST /messages/dismiss?target=billing&outcome=retrying {\"reason\":\"old\"}");
             awaitJob("old");
 
             assertThat(rowsRead().ofMessages()).isBetween(messages, 15 * messages);
@@ -447,14 +447,14 @@ class LargeDatabaseIntegrationTests {
         @ParameterizedTest
         @ValueSource(
                 strings = {
-                    "/outbox?target=billing&outcome=delivered",
+                    "/messages?target=billing&outcome=delivered",
                     "/receipts?source=urn:checkout:orders",
                     "/receipts?outcome=failed",
                     "/rejections?subject=order-77",
                     "/rejections?id=rejected-77",
                     "/rejections?resolution=dismissed",
                     "/audit?operator=ada",
-                    "/outbox?id=old-39000"
+                    "/messages?id=old-39000"
                 })
         void pageOfAPeriodDoesNotReadTheWholePeriod(String listing) {
             beginCounting();

@@ -53,7 +53,7 @@ class MetricsIntegrationTests {
     void eventIsMeasuredFromItsResponseToItsFirstEffect() {
         String receipt = deliver("shop-token", "200").headers().get("Location");
         deliver("shop-token", "422");
-        String message = "/outbox/" + receipt.substring(receipt.lastIndexOf('/') + 1);
+        String message = "/messages/" + receipt.substring(receipt.lastIndexOf('/') + 1);
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> ada.post(message + "/resend", JSON, "{\"reason\":\"test\",\"processAgain\":true}")
                                 .status()

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A running receiver, as a producer or an operator sees it. */
+/**
+ * A running receiver, as a producer or an operator sees it. Every response must fit the {@linkplain ResponseValidator
+ * description of the API}.
+ */
 public final class Receiver {
 
     public static final String SOURCE = "urn:checkout:orders";
@@ -148,8 +151,13 @@ public final class Receiver {
             Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
             response.headers().map().forEach((name, values) -> headers.put(name, values.get(0)));
             boolean json = headers.getOrDefault("Content-Type", "").matches(".*json(;.*)?");
-            return new Response(
+            var result = new Response(
                     response.statusCode(), headers, response.body(), JSON.readTree(json ? response.body() : ""));
+            boolean isBrowser = request.headers().allValues("Accept").contains("text/html"); // It gets errors as pages.
+            if (!isBrowser) {
+                ResponseValidator.validate(request.method(), request.uri().getRawPath(), result);
+            }
+            return result;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

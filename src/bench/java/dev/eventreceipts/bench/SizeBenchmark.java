@@ -50,7 +50,10 @@ final class SizeBenchmark {
                 measureDeliveries(all, databases);
                 // the first loads classes; the second matches most of the messages
                 for (String messages : List.of("mail&outcome=uncertain", "billing")) {
-                    measure(large.client(), "POST /outbox/retry?target=" + messages + " {\"reason\":\"repaired\"}", 1);
+                    measure(
+                            large.client(),
+                            "POST /messages/retry?target=" + messages + " {\"reason\":\"repaired\"}",
+                            1);
                 }
             }
             measureRetention(databases);

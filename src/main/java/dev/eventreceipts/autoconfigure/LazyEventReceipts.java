@@ -40,14 +40,4 @@ final class LazyEventReceipts implements EventReceipts {
     public UUID erase(Erasure.Scope scope, String reason) {
         return erasures.obtain().start(scope, "application", reason);
     }
-
-    @Override
-    public Erasure.Preview previewErasure(Erasure.Scope scope) {
-        return erasures.obtain().preview(scope);
-    }
-
-    @Override
-    public Optional<Erasure> findErasure(UUID id) {
-        return erasures.obtain().find(id);
-    }
 }

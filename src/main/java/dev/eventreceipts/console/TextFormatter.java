@@ -84,7 +84,7 @@ class TextFormatter {
                         .findById(UUID.fromString(path[1]))
                         .map(rejection -> rejection.event().abbreviated().id())
                         .orElse(null);
-            case "outbox" ->
+            case "messages" ->
                 action.target().contains("?target=")
                         ? "for " + UriUtils.decode(path[1], StandardCharsets.UTF_8)
                         : messages.findById(UUID.fromString(path[1]))
@@ -105,9 +105,9 @@ class TextFormatter {
         String id = UriUtils.encode(path.replaceFirst("/[^/]*/", ""), StandardCharsets.UTF_8);
         return Links.to("/console")
                 + path.replaceFirst("^/consumers/.*", "/consumer?id=" + id)
-                        .replaceFirst("^/outbox/.*", "/receipts/" + id)
-                        .replaceFirst("^/outbox\\?", "/consumer?")
-                        .replaceFirst("^/outbox$", "/events")
+                        .replaceFirst("^/messages/.*", "/receipts/" + id)
+                        .replaceFirst("^/messages\\?", "/consumer?")
+                        .replaceFirst("^/messages$", "/events")
                         .replaceFirst("^/console(/consumer$)?|(?<=^/events)\\.jsonl$", "")
                         .replaceFirst("^/rejections$", "/events?resolution=dismissed")
                         .replaceFirst("^/erasures/.*", "/erasures")

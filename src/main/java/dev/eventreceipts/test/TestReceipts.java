@@ -5,6 +5,7 @@ import dev.eventreceipts.core.ledger.ImmutableReceipt;
 import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
@@ -19,8 +20,8 @@ public final class TestReceipts {
     private TestReceipts() {}
 
     /**
-     * Creates a receipt with a random id, a random event id, the source {@code urn:test} and the current time. Its
-     * schema version, result version and attempt are 1.
+     * Creates a receipt with a random id, a random event id, the source {@code urn:test}, the type {@code test}, no
+     * subject, and the current time. Its schema version, result version and attempt are 1.
      *
      * @param consumer the id of the listener or contract
      * @param projection the fields that the consumer reads; values may be maps and lists
@@ -39,11 +40,31 @@ public final class TestReceipts {
      * @return a receipt that is not stored in any database
      */
     public static Receipt of(String consumer, Map<String, ?> projection, int attempt) {
+        return create(consumer, "test", null, projection, attempt);
+    }
+
+    /**
+     * Like {@link #of(String, Map)}, but for an event with this type and subject.
+     *
+     * @param consumer the id of the listener or contract
+     * @param projection the fields that the consumer reads
+     * @param type the value of {@link Receipt#type}
+     * @param subject the value of {@link Receipt#subject}
+     * @return a receipt that is not stored in any database
+     */
+    public static Receipt of(String consumer, Map<String, ?> projection, String type, @Nullable String subject) {
+        return create(consumer, type, subject, projection, 1);
+    }
+
+    private static Receipt create(
+            String consumer, String type, @Nullable String subject, Map<String, ?> projection, int attempt) {
         return new ImmutableReceipt(
                 UUID.randomUUID(),
                 consumer,
                 "urn:test",
                 UUID.randomUUID().toString(),
+                type,
+                subject,
                 null,
                 1,
                 null,

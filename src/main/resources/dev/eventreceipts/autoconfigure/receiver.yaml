@@ -7,6 +7,7 @@ spring:
       add-mappings: false # static resources belong to the host
   jackson:
     find-and-add-modules: false
+    default-property-inclusion: non_null # a member without a value is omitted
     deserialization:
       fail-on-unknown-properties: true # otherwise a misspelt filter would be ignored, and everything replayed
   thymeleaf:
@@ -16,6 +17,7 @@ spring:
 
 springdoc:
   auto-tag-classes: false
+  override-with-generic-response: false # ApiDescription adds the problem response
   default-flat-param-object: true # a record's components are parameters
   default-produces-media-type: application/json
   api-docs:

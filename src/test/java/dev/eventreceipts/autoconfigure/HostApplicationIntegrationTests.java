@@ -301,6 +301,8 @@ class HostApplicationIntegrationTests {
         assertThat(receipt.consumer()).isEqualTo("audit");
         assertThat(receipt.source()).isEqualTo(Receiver.SOURCE);
         assertThat(receipt.eventId()).isEqualTo(event);
+        assertThat(receipt.type()).isEqualTo("audit");
+        assertThat(receipt.subject()).isEqualTo("order");
         assertThat(receipt.projection())
                 .isEqualTo(TestReceipts.of("audit", Map.of("status", "paid")).projection());
     }
@@ -379,7 +381,7 @@ class HostApplicationIntegrationTests {
 
         replayWithDelivery();
         await().until(() ->
-                receiver.get("/outbox?consumer=moving").body().path("items").isEmpty());
+                receiver.get("/messages?consumer=moving").body().path("items").isEmpty());
         assertThat(handlersOf(event)).containsExactly("second");
     }
 
@@ -415,7 +417,7 @@ class HostApplicationIntegrationTests {
                         "select usename " + others + " and backend_type = 'client backend'", String.class))
                 .containsOnly(user);
         await().atMost(Duration.ofSeconds(30))
-                .until(() -> receiver.get("/outbox").text().contains("\"items\":[]"));
+                .until(() -> receiver.get("/messages").text().contains("\"items\":[]"));
     }
 
     @Test

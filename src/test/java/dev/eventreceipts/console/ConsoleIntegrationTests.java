@@ -461,7 +461,7 @@ class ConsoleIntegrationTests {
         deliver("parcel.sent", Receiver.newId(), Receiver.data(1, "sent"), 201);
         try (WebClient browser = browser()) {
             // a decision skips messages that changed while their page was rendered
-            await().until(() -> !receiver.get("/shop/outbox?outcome=failed")
+            await().until(() -> !receiver.get("/shop/messages?outcome=failed")
                     .body()
                     .path("items")
                     .isEmpty());

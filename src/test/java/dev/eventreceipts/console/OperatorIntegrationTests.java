@@ -104,7 +104,7 @@ class OperatorIntegrationTests {
                     rejection + "/replay {\"operator\": %s}",
                     replay + "/cancel {\"reason\": %s}",
                     message + "/dismiss {\"reason\": %s}",
-                    "/outbox/dismiss?outcome=failed {\"reason\": %s}",
+                    "/messages/dismiss?outcome=failed {\"reason\": %s}",
                     "/replays {\"rejections\": {}, \"reason\": %s}",
                     "/replays {\"rejections\": {\"subject\": %s}}",
                     "/replays {\"events\": {\"consumer\": \"parcels@1\", \"type\": %s}}");
@@ -132,13 +132,13 @@ class OperatorIntegrationTests {
     void timesInFiltersNeverCauseAServerError() {
         for (String filter : List.of("\"rejections\": {%s}", "\"events\": {\"consumer\": \"parcels@1\", %s}")) {
             for (String name : List.of("\"from\": ", "\"to\": ")) {
-                String body = "{" + filter + ", \"preview\": true}";
+                String body = "{" + filter + "}";
                 for (String time : List.of("\"+999999999-01-01T00:00:00Z\"", "1e15", "[]", "{}")) {
-                    Response response = receiver.post("/replays", JSON, body.formatted(name + time));
+                    Response response = receiver.post("/replays/preview", JSON, body.formatted(name + time));
                     assertThat(response.status()).as(time).isEqualTo(400);
                 }
                 for (String time : List.of("\"0000-01-01T00:00:00Z\"", "\"9999-12-31T23:59:59-18:00\"", "null")) {
-                    Response response = receiver.post("/replays", JSON, body.formatted(name + time));
+                    Response response = receiver.post("/replays/preview", JSON, body.formatted(name + time));
                     assertThat(response.status()).as(time).isEqualTo(200);
                 }
             }
@@ -184,7 +184,7 @@ class OperatorIntegrationTests {
                 rejection + "/dismiss",
                 rejection + "/replay",
                 message + "/retry",
-                "/outbox/dismiss?outcome=failed",
+                "/messages/dismiss?outcome=failed",
                 replay + "/cancel")) {
             assertThat(receiver.post(action, JSON, "{\"reason\": \"rejected\"}").status())
                     .as(action)
@@ -251,7 +251,7 @@ class OperatorIntegrationTests {
             assertThat(receiver.post("/replays", JSON, filter).status()).isEqualTo(202);
         }
         await().atMost(Duration.ofMinutes(1))
-                .until(() -> receiver.get("/outbox?outcome=pending")
+                .until(() -> receiver.get("/messages?outcome=pending")
                         .body()
                         .path("items")
                         .isEmpty());
@@ -321,8 +321,8 @@ class OperatorIntegrationTests {
     private String newRejectedMessage() {
         String receipt =
                 deliver(Receiver.SOURCE, Receiver.newId(), "parcel.sent", "1").at("/receipts/0/id");
-        await().until(() -> receiver.get("/outbox/" + receipt).at("/outcome").equals("failed"));
-        return "/outbox/" + receipt;
+        await().until(() -> receiver.get("/messages/" + receipt).at("/outcome").equals("failed"));
+        return "/messages/" + receipt;
     }
 
     /** At one input a second, it does not end before it is paused. */

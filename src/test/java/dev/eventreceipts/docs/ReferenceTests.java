@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Generates the manual's lists of error reasons, contract keys and endpoints. */
 class ReferenceTests {
@@ -120,15 +121,28 @@ class ReferenceTests {
                 Producers authenticate [with a token or a signature](../security.md#let-producers-in). All other endpoints are for
                 [operators](../security.md#let-operators-in): reading and checking a contract need the role `viewer`, and everything else needs `admin`.
 
-                A list has the form `{"items": […], "next": "…"}`. Pass `next` as the parameter `cursor` to get the next page, and go on until `next` is null,
-                even if a page is empty. `limit` is 50 by default, and at most 200. Times have the form `2026-01-15T10:00:00Z`.
+                A member without a value is omitted, and is never `null`. Only your own data, such as a `projection`, can contain `null`.
+                Times have the form `2026-01-15T10:00:00Z`.
+
+                A list has the form `{"items": […]}`. The lists that are marked as *paged* take the parameter `limit`, which is 50 by default and at most 200.
+                Pass a page's `next` as the parameter `cursor` to get the next page, and go on until `next` is absent, even if a page is empty.
+                The other lists come in one response.
+
+                The status 202 means that the work continues in the background. For a replay or an erasure, `Location` and `href` link to its progress.
+                A decision about many messages changes up to 1,000 at once, and the audit log shows the further steps.
+
+                [The changelog](../changelog.md) says what stays compatible. Any release may add members and enum values, so a generated client must
+                tolerate them. With openapi-generator, use `-p disallowAdditionalPropertiesIfNotPresent=false,enumUnknownDefaultCase=true`.
+                [`ClientTest`](../../test/client/ClientTest.java) shows how to use a generated client, which sends single events in structured mode.
                 """);
 
         Map<String, List<Endpoint>> byTag = new TreeMap<>();
         api.path("paths")
-                .forEachEntry((path, methods) -> methods.forEachEntry((method, operation) -> byTag.computeIfAbsent(
-                                operation.at("/tags/0").asString(), tag -> new ArrayList<>())
-                        .add(new Endpoint(method.toUpperCase(Locale.ROOT) + " " + path, operation))));
+                .forEachEntry((path, methods) -> ((ObjectNode) methods)
+                        .without("parameters")
+                        .forEachEntry((method, operation) -> byTag.computeIfAbsent(
+                                        operation.at("/tags/0").asString(), tag -> new ArrayList<>())
+                                .add(new Endpoint(method.toUpperCase(Locale.ROOT) + " " + path, operation))));
         byTag.forEach((tag, endpoints) -> {
             page.paragraph("## " + tag);
             endpoints.forEach(endpoint -> endpoint.addTo(page, api));
@@ -150,7 +164,9 @@ class ReferenceTests {
                     parameters.put(parameter.path("name").asString(), parameter);
                 }
             }
-            parameters.keySet().removeAll(Set.of("limit", "cursor"));
+            if (parameters.keySet().removeAll(Set.of("limit", "cursor"))) {
+                page.paragraph("This list is *paged*.");
+            }
             addInputs(page, "Parameters", parameters);
 
             Map<String, JsonNode> members = new LinkedHashMap<>();

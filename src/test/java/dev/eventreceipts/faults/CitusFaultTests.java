@@ -90,7 +90,7 @@ class CitusFaultTests {
                         .binary("rejected", Receiver.data(9, "paid"))
                         .status())
                 .isEqualTo(422);
-        for (String path : List.of("/receipts", "/incidents", "/outbox", "/console")) {
+        for (String path : List.of("/receipts", "/incidents", "/messages", "/console")) {
             assertThat(receiver.client().get(path).status()).as(path).isEqualTo(200);
         }
         producers.assertThatTablesAgree("moved schema", coordinator.jdbc());

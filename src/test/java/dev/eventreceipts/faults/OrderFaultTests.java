@@ -152,7 +152,7 @@ class OrderFaultTests {
                 .untilAsserted(() -> assertThat(instances
                                 .get(0)
                                 .client()
-                                .get("/outbox?limit=3")
+                                .get("/messages?limit=3")
                                 .body()
                                 .required("items"))
                         .as("stranded messages")

@@ -378,7 +378,7 @@ final class ListenerScenario implements AutoCloseable {
         await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
             for (String target : jdbc.queryForList(
                     "select distinct target from event_receipts_outbox where state = 'failed'", String.class)) {
-                operator().post("/outbox/retry?outcome=failed&target=" + target, JSON, "{\"reason\":\"test\"}");
+                operator().post("/messages/retry?outcome=failed&target=" + target, JSON, "{\"reason\":\"test\"}");
             }
             assertThat(jdbc.queryForList(unfinished)).isEmpty();
         });

@@ -136,7 +136,7 @@ final class Scenario implements AutoCloseable {
                 .untilAsserted(() -> assertThat(running.bean(JdbcTemplate.class).queryForList(unfinished))
                         .as("unfinished messages")
                         .isEmpty()));
-        Set<Debt> superseded = readAll("/outbox?outcome=superseded&limit=200").stream()
+        Set<Debt> superseded = readAll("/messages?outcome=superseded&limit=200").stream()
                 .map(Scenario::toDebt)
                 .collect(Collectors.toSet());
         target.check(model.arrivals, superseded);

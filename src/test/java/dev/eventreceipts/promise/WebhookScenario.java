@@ -215,7 +215,7 @@ final class WebhookScenario implements AutoCloseable {
                 .filter(each -> !resends.containsKey(each.marker) && !erased.contains(numberOf(each.marker)))
                 .toList();
         pick(candidates).ifPresent(booking -> {
-            String path = "/outbox/%s/resend".formatted(booking.idempotencyKey.replace("\"", ""));
+            String path = "/messages/%s/resend".formatted(booking.idempotencyKey.replace("\"", ""));
             Response response = operator.post(path, JSON, "{\"reason\":\"repaired\",\"processAgain\":true}");
             assertThat(response.status()).as(response.text()).isEqualTo(200);
             resends.put(booking.marker, 1);
@@ -241,7 +241,7 @@ final class WebhookScenario implements AutoCloseable {
     private void finishMessages() {
         String unfinished = "select receipt from event_receipts_outbox where state <> 'confirmed'";
         await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
-            operator.post("/outbox/retry?target=forward-stripe&outcome=failed", JSON, REASON);
+            operator.post("/messages/retry?target=forward-stripe&outcome=failed", JSON, REASON);
             assertThat(running.bean(JdbcTemplate.class).queryForList(unfinished))
                     .isEmpty();
         });

@@ -97,7 +97,7 @@ class WebhookTesterIntegrationTests {
                 versions = "*",
                 key = "id",
                 order = LATEST,
-                by = "revision")
+                orderBy = "revision")
         void keepLatest(Plan plan) {}
 
         @WebhookListener(
@@ -106,7 +106,7 @@ class WebhookTesterIntegrationTests {
                 type = "plan.updated",
                 versions = "*",
                 key = "id",
-                by = "revision")
+                orderBy = "revision")
         void log(Plan plan, Receipt receipt) {
             jdbc.update("insert into effect values (?)", plan.id() + " " + plan.revision() + " " + receipt.overtaken());
         }

@@ -1,10 +1,8 @@
 package dev.eventreceipts.core.cloudevent;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
-/** The attributes by which people search for an event. Each is null if it is missing or unreadable. */
-@JsonInclude(JsonInclude.Include.NON_NULL)
+/** The attributes by which people search for an event. Each is absent if it is missing or unreadable. */
 public record EventSummary(
         @Nullable String source,
         @Nullable String id,

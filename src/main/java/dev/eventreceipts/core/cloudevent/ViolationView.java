@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reason the stable code that clients and operators filter by, such as {@code missing-id}
  * @param detail one sentence for people; says what is allowed, and quotes nothing that a producer sent
- * @param location a JSON Pointer into the body; null if the location is unknown
+ * @param location a JSON Pointer into the body; absent if the location is unknown
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ViolationView(

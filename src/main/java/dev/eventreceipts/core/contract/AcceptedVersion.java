@@ -21,11 +21,11 @@ import tools.jackson.databind.ser.std.ToStringSerializer;
  *
  * @param version the integer that receipts store. The data contains it too, unless the version has a name;
  *     {@link #NO_NUMBER} if it has only a name
- * @param name the string by which producers name this version, such as {@code 2026-05-01}; null if they do not. With a
- *     {@code *}, it is a pattern for names and numbers, such as {@code 2026-*}
- * @param dataschema the only {@code dataschema} that an event of this version may have; null for any
+ * @param name the string by which producers name this version, such as {@code 2026-05-01}; absent if they do not. With
+ *     a {@code *}, it is a pattern for names and numbers, such as {@code 2026-*}
+ * @param dataschema the only {@code dataschema} that an event of this version may have; absent for any
  * @param schema the JSON Schema that the data must satisfy
- * @param avro the schema that Avro data is written with; null if the data must be JSON
+ * @param avro the schema that Avro data is written with; absent if the data must be JSON
  * @param avroId the id of that schema in a registry; such data begins with it
  * @param adapt the adapters for fields that have another location or other values in this version
  */
@@ -49,7 +49,7 @@ public record AcceptedVersion(
      * Reads a field differently from one schema version: from another location, or with its values mapped to others.
      *
      * @param field the name of a field that the consumer reads
-     * @param pointer the field's location in the data of this version; null if it has not moved
+     * @param pointer the field's location in the data of this version; absent if it has not moved
      * @param values what each value of this version means; all others are rejected. Empty if values are not mapped
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -37,9 +37,9 @@ import tools.jackson.databind.node.StringNode;
  * @param resultVersion the version of the projection (the values that the consumer reads), at least 1
  * @param accepts the schema versions that it lists; see {@link #acceptedVersions}
  * @param reads the fields that it reads, in the order of the projection
- * @param order how events with the same key, such as a customer's id, are ordered for delivery; null if they may
+ * @param order how events with the same key, such as a customer's id, are ordered for delivery; absent if they may
  *     overtake each other
- * @param deliverTo the name of the target that gets each recorded event; null if there is none
+ * @param deliverTo the name of the target that gets each recorded event; absent if there is none
  * @param binding builds the record of a listener; null for other consumers
  * @param readsBody whether a listener reads the whole body, in addition to any fields that it declares
  * @param parts the contract of each method of a listener that has several; otherwise empty

@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
  * The {@code order} of a contract: how events with the same key, such as a customer's id, are ordered for delivery.
  *
  * @param key a field that the consumer reads; or else {@code subject}, or the name of an extension
- * @param by an integer field by which events are sorted instead of by their time; null if there is none
+ * @param by an integer field by which events are sorted instead of by their time; absent if there is none
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record Ordering(

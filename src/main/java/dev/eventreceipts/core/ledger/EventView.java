@@ -1,7 +1,5 @@
 package dev.eventreceipts.core.ledger;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonRawValue;
@@ -21,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param receivedAt when the event was first delivered, even if it was rejected then
  */
 @Schema(name = "RecordedEvent")
-@JsonInclude(Include.NON_NULL)
 @JsonPropertyOrder({
     "source", "id", "type", "subject", "time",
     "dataschema", "datacontenttype", "extensions", "schemaVersion", "data",
@@ -39,5 +36,5 @@ public record EventView(
         @JsonRawValue @Nullable String schemaVersion,
         @JsonRawValue @Nullable String data,
         @JsonProperty("data_base64") byte @Nullable [] binaryData,
-        @JsonInclude(Include.NON_DEFAULT) boolean dataRemoved,
+        boolean dataRemoved,
         Instant receivedAt) {}

@@ -12,6 +12,8 @@ public record ImmutableReceipt(
         String consumer,
         String source,
         String eventId,
+        String type,
+        @Nullable String subject,
         @Nullable String producer,
         long schemaVersion,
         @Nullable String schemaVersionName,

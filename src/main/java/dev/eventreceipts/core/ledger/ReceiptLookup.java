@@ -59,6 +59,8 @@ public class ReceiptLookup {
                 view.consumer(),
                 Objects.requireNonNull(view.event().source()),
                 Objects.requireNonNull(view.event().id()),
+                Objects.requireNonNull(view.event().type()),
+                view.event().subject(),
                 view.producer(),
                 view.inputSchemaVersion(),
                 view.inputSchemaVersionName(),

@@ -1,7 +1,5 @@
 package dev.eventreceipts.core.ledger;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonRawValue;
@@ -16,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  * The record that one consumer accepted one event, as the responses to deliveries and queries show it.
  *
  * @param inputSchemaVersion the contract's integer for the version of the data; 0 if it has none
- * @param inputSchemaVersionName the producer's name for that version; null if the version was not given as text
+ * @param inputSchemaVersionName the producer's name for that version; absent if the version was not given as text
  * @param projection the values that the consumer read, a JSON object
- * @param adaptations the defaults and adapters that the projection contains, a JSON object; null where there are none
- * @param filteredBy the condition of the contract's {@code when} that the event did not meet; null if it met all. A
+ * @param adaptations the defaults and adapters that the projection contains, a JSON object; absent where there are none
+ * @param filteredBy the condition of the contract's {@code when} that the event did not meet; absent if it met all. A
  *     filtered event has an empty projection and no message
- * @param producer who delivered the event first; null where no producers are configured
+ * @param producer who delivered the event first; absent where no producers are configured
  * @param outcome what has become of the event
  * @param receivedAt when the event was first delivered, if that was before it was recorded, as in a replay
  * @param duplicates how many duplicates have been delivered
@@ -52,19 +50,18 @@ public record ReceiptView(
         UUID id,
         String consumer,
         long inputSchemaVersion,
-        @JsonInclude(Include.NON_NULL) @Nullable String inputSchemaVersionName,
+        @Nullable String inputSchemaVersionName,
         int resultVersion,
         @JsonRawValue String projection,
 
-        @JsonRawValue @JsonInclude(Include.NON_NULL) @Nullable
-        String adaptations,
+        @JsonRawValue @Nullable String adaptations,
 
-        @JsonInclude(Include.NON_NULL) @Nullable String filteredBy,
+        @Nullable String filteredBy,
 
-        @JsonInclude(Include.NON_NULL) @Nullable String producer,
+        @Nullable String producer,
         EventSummary event,
         EventOutcome outcome,
-        @JsonInclude(Include.NON_NULL) @Nullable Instant receivedAt,
+        @Nullable Instant receivedAt,
         Instant recordedAt,
         long duplicates,
         @Nullable Instant lastDuplicateAt,

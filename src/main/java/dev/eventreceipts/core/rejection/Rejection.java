@@ -159,9 +159,11 @@ public class Rejection implements Sized {
 
     /** Why the event was rejected. */
     public Violation firstViolation() {
-        return JsonMapper.shared()
-                .readValue(violations, ViolationView[].class)[0]
-                .toViolation();
+        return readViolations().get(0).toViolation();
+    }
+
+    private List<ViolationView> readViolations() {
+        return List.of(JsonMapper.shared().readValue(violations, ViolationView[].class));
     }
 
     /** The event's schema version, as its consumer identifies it; null if the event is invalid. */
@@ -260,7 +262,7 @@ public class Rejection implements Sized {
                 reason,
                 consumer,
                 event(),
-                violations,
+                readViolations(),
                 producer,
                 firstSeenAt,
                 lastSeenAt,

@@ -1,12 +1,10 @@
 package dev.eventreceipts.core.rejection;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonInclude.Include;
-import com.fasterxml.jackson.annotation.JsonRawValue;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.cloudevent.StrictJson;
+import dev.eventreceipts.core.cloudevent.ViolationView;
 import dev.eventreceipts.core.cloudevent.WebhookContext;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
@@ -21,14 +19,13 @@ import org.jspecify.annotations.Nullable;
  * @param state as in the response to the delivery: {@code rejected} or {@code contract-update-required}
  * @param reason the reason of the first violation
  * @param consumer absent if the event is invalid, or no consumer subscribes to its type
- * @param violations a JSON array
+ * @param violations the rules that the event breaks
  * @param count how often the same input was rejected for this reason
  * @param receipts the links to the receipts that have resolved it
  * @param tries how many replays of this input were rejected
  * @param input the request as received; only in the response about a single rejection
  */
 @Schema(name = "Rejection")
-@JsonInclude(Include.NON_NULL)
 public record RejectionView(
         UUID id,
         String outcome,
@@ -36,14 +33,16 @@ public record RejectionView(
         String reason,
         @Nullable String consumer,
         EventSummary event,
-        @JsonRawValue String violations,
+
+        List<ViolationView> violations,
+
         @Nullable String producer,
         Instant firstSeenAt,
         Instant lastSeenAt,
         long count,
         Resolution resolution,
         @Nullable Instant closedAt,
-        @JsonInclude(Include.NON_EMPTY) List<String> receipts,
+        List<String> receipts,
         long tries,
         @Nullable Instant lastTriedAt,
         @Nullable String lastTryReason,
@@ -57,7 +56,6 @@ public record RejectionView(
      * @param bodyBase64 any other body
      */
     @Schema(name = "RejectedInput")
-    @JsonInclude(Include.NON_NULL)
     public record Input(
             List<Header> headers,
             @Nullable WebhookContext webhook,

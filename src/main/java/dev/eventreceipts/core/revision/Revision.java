@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param text the contract in YAML; empty if the consumer ends here
  * @param schemas the contents of the schemas that it names
  * @param source where the contract is declared
- * @param undeclaredSince since when no running instance declares the consumer; null while one does
+ * @param undeclaredSince since when no running instance declares the consumer; absent while one does
  */
 public record Revision(
         String consumer,

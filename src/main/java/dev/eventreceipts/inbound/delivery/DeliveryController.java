@@ -11,7 +11,7 @@ import dev.eventreceipts.inbound.delivery.ProducerAuthentication.PendingSender;
 import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
-import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.Hidden;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,6 +40,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Receives events in binary, structured and batched mode. Reads the raw request: message converters would reject media
  * types on their own and negotiate by {@code Accept}.
  */
+@Hidden // deliveries.yaml describes these operations.
 @RestController
 class DeliveryController {
 
@@ -68,7 +69,6 @@ class DeliveryController {
         this.mapper = mapper;
     }
 
-    @DeliveryOperation
     @PostMapping("/events")
     ResponseEntity<byte[]> receive(HttpServletRequest request) {
         Instant arrivedAt = monitor.now();
@@ -150,7 +150,6 @@ class DeliveryController {
      * Answers the validation handshake of CloudEvents webhooks. The URL in {@code WebHook-Request-Callback} is neither
      * called nor logged, because anybody can send this request.
      */
-    @Operation(summary = "Tells a sender whether it may deliver")
     @RequestMapping(path = "/events", method = RequestMethod.OPTIONS)
     ResponseEntity<Void> validate(
             HttpServletRequest request, // Allows any query, which may contain the sender's token.

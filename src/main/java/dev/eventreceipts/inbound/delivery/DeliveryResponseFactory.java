@@ -1,6 +1,5 @@
 package dev.eventreceipts.inbound.delivery;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.core.cloudevent.DeliveryState;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Violation;
@@ -37,14 +36,13 @@ public final class DeliveryResponseFactory {
      * @param erased whether the event was erased, so that nothing of this delivery is stored
      */
     public record Recorded(
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            Integer status,
+            @Nullable Integer status,
 
             DeliveryState state,
             boolean effect,
             EventSummary event,
             List<ReceiptView> receipts,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean erased) {}
+            boolean erased) {}
 
     /**
      * The response to a batch: each item is shaped like the response to a single event.

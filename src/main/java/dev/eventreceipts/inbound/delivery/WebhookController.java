@@ -14,8 +14,7 @@ import dev.eventreceipts.inbound.delivery.BodyReader.Body;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
-import io.swagger.v3.oas.annotations.Operation;
-import io.swagger.v3.oas.annotations.security.SecurityRequirement;
+import io.swagger.v3.oas.annotations.Hidden;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Clock;
 import java.time.Instant;
@@ -38,6 +37,7 @@ import org.springframework.web.bind.annotation.RestController;
  * Receives the webhooks of providers. Every stored event is answered 200, even a rejected one, because a provider
  * cannot correct a contract and disables an endpoint after repeated errors.
  */
+@Hidden // deliveries.yaml describes these operations.
 @RestController
 class WebhookController {
 
@@ -89,11 +89,6 @@ class WebhookController {
         this.clock = clock;
     }
 
-    @Operation(
-            summary = "Receives a provider's webhook, or answers its verification request",
-            description =
-                    "200 if the webhook is recorded, a duplicate, or rejected and stored; the body has the state.",
-            security = @SecurityRequirement(name = "producer"))
     @RequestMapping(
             path = {"/webhooks/{producer}", "/webhooks/{producer}/{tenant}"},
             method = {RequestMethod.POST, RequestMethod.GET})

@@ -43,7 +43,7 @@ class CompatibilityController {
     CompatibilityReport checkContract(
             InputStream body, // not @RequestBody, so that any media type is accepted
             CompatibilityCheck.Filter filter,
-            @RequestParam(name = "fail-on-breaking", defaultValue = "false") boolean failOnBreaking)
+            @RequestParam(defaultValue = "false") boolean failOnBreaking)
             throws IOException {
         CompatibilityReport report = check.check(parse(readContract(body)), filter);
         if (failOnBreaking && report.verdict() == CompatibilityReport.Result.BREAKING) {

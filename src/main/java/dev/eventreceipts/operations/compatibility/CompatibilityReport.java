@@ -1,7 +1,6 @@
 package dev.eventreceipts.operations.compatibility;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import dev.eventreceipts.core.cloudevent.EventSummary;
@@ -68,7 +67,6 @@ public record CompatibilityReport(
      * @param then what the candidate would read; absent if it rejects the event
      * @param violations why the candidate rejects the event
      */
-    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Sample(
             EventSummary event,
             String href,
@@ -89,7 +87,6 @@ public record CompatibilityReport(
 
     /** A group of events: their count, the candidate's reasons for rejecting them, and up to ten examples. */
     @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
-    @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public static final class Events {
 
         private static final int MAX_SAMPLES = 10;

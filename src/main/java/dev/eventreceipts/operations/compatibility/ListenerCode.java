@@ -83,7 +83,7 @@ final class ListenerCode {
                         order == null || order.mode() == EventOrder.ONE_AT_A_TIME
                                 ? ""
                                 : "order = EventOrder." + order.mode().name(),
-                        order == null ? "" : attribute("by", order.by()),
+                        order == null ? "" : attribute("orderBy", order.by()),
                         written.isPresent() ? limitsOf(written) : "");
     }
 

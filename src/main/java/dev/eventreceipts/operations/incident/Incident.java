@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param subject the name of the producer, consumer, target or topic; empty for invalid events without a producer
  * @param count how many events or requests it concerns; once it is closed, the highest such number
- * @param closedAt null while it is open
+ * @param closedAt absent while it is open
  * @param escalatedAt since when it is critical because of the {@link SeverityRule}; otherwise null
  * @param unsentEvent the notification about its latest change, until that has been delivered
  */

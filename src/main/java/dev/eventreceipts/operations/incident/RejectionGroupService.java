@@ -77,10 +77,10 @@ public class RejectionGroupService implements IncidentDetector {
      *
      * @param title the cause in a few words, such as {@code payments@1 does not accept schema version 3 from payfast}
      * @param fixedBy who can fix it: a {@code contract}, the {@code configuration} or the {@code producer}
-     * @param consumer the consumer that rejects the events; null if they are invalid, or if no consumer subscribes to
+     * @param consumer the consumer that rejects the events; absent if they are invalid, or if no consumer subscribes to
      *     their type
-     * @param schemaVersion the schema version that the events name; null if they name none
-     * @param producer null if no producers are configured
+     * @param schemaVersion the schema version that the events name; absent if they name none
+     * @param producer absent if no producers are configured
      * @param count the number of rejected inputs, not counting duplicates
      */
     public record Group(

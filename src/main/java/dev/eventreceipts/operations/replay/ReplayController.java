@@ -12,6 +12,9 @@ import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.headers.Header;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import java.net.URI;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +48,9 @@ class ReplayController {
             @Nullable String operator, @Nullable String reason) {}
 
     @Operation(summary = "Processes the stored input of a rejection again; the response is the same as to a delivery")
+    @ApiResponse(responseCode = "200", ref = "Acknowledged")
+    @ApiResponse(responseCode = "201", ref = "Recorded")
+    @ApiResponse(responseCode = "207", ref = "PartlyRejected")
     @PostMapping("/rejections/{id}/replay")
     ResponseEntity<Object> replayRejection(
             @PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
@@ -69,6 +75,8 @@ class ReplayController {
     }
 
     @Operation(summary = "Records a provider's webhook that is an identity conflict under a new id; requires a reason")
+    @ApiResponse(responseCode = "200", ref = "Acknowledged")
+    @ApiResponse(responseCode = "201", ref = "Recorded")
     @PostMapping("/rejections/{id}/record-as-new")
     ResponseEntity<Object> recordAsNew(@PathVariable UUID id, @RequestBody ActionRequest request) {
         return DeliveryResponseFactory.respond(replayer.recordAsNew(id, operator(request), requireReason(request)))
@@ -88,26 +96,31 @@ class ReplayController {
      * @param rejections replays the open rejections that match these filters; set either this or {@code events}
      * @param events replays the stored events to which a consumer subscribes, and which it has not processed
      * @param rate the maximum number of inputs per second
-     * @param preview whether to only count the inputs
      */
     record ReplayRequest(
             @Nullable RejectionFilter rejections,
             @Nullable EventFilter events,
             @Nullable Integer rate,
-            @Nullable Boolean preview,
             @Nullable String operator,
             @Nullable String reason) {}
 
-    @Operation(
-            summary = "Replays a consumer's unprocessed events, or many rejections, in the background; or counts them")
+    @Operation(summary = "Counts what a replay would process, without starting it")
+    @PostMapping("/replays/preview")
+    ReplayPreview previewReplay(@RequestBody ReplayRequest request) {
+        return replays.preview(new Selection(request.rejections, request.events));
+    }
+
+    @Operation(summary = "Replays a consumer's unprocessed events, or many rejections, in the background")
+    @ApiResponse(
+            responseCode = "202",
+            description = "Started",
+            headers = @Header(name = "Location", description = "the replay", schema = @Schema(type = "string")))
     @PostMapping("/replays")
-    ResponseEntity<Object> startReplay(@RequestBody ReplayRequest request) {
+    ResponseEntity<ReplayJob> startReplay(@RequestBody ReplayRequest request) {
         Selection selection = new Selection(request.rejections, request.events);
         int rate = request.rate == null ? ReplayService.DEFAULT_RATE : request.rate;
         ProblemType.INVALID_PARAMETER.throwIf(rate < 1 || rate > Job.MAX_RATE, "rate must be from 1 to 10,000.");
-        if (Boolean.TRUE.equals(request.preview)) {
-            return ResponseEntity.ok(replays.preview(selection));
-        }
+
         ReplayJob started = replays.start(selection, rate, CurrentOperator.actingAs(request.operator), request.reason);
         return ResponseEntity.accepted().location(URI.create(started.href())).body(started);
     }

@@ -1,6 +1,5 @@
 package dev.eventreceipts.operations.replay;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.core.cloudevent.DeliveryState;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  *     reason for a rejection
  * @param rate the maximum number of inputs per second
  */
-@JsonInclude(JsonInclude.Include.NON_NULL)
 public record ReplayJob(
         UUID id,
         Job.State state,

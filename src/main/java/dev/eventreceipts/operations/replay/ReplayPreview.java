@@ -1,6 +1,5 @@
 package dev.eventreceipts.operations.replay;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -11,10 +10,9 @@ import org.jspecify.annotations.Nullable;
  * @param total the number of events or rejections
  * @param complete false if counting has stopped after two seconds, so that the numbers are lower bounds
  * @param results the expected {@link ReplayJob#results}; empty for a selection of rejections
- * @param oldest when the first of the events arrived; null if there is none, and for a selection of rejections
- * @param warning why the replay may repeat effects; null if no such reason is known
+ * @param oldest when the first of the events arrived; absent if there is none, and for a selection of rejections
+ * @param warning why the replay may repeat effects; absent if no such reason is known
  */
-@JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record ReplayPreview(
         long total,
         boolean complete,

@@ -13,6 +13,7 @@ import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.StringUtils;
 
 /** Starts, controls and finds replays of many inputs. Each is a {@link Job}, whose work {@link ReplayJobKind} does. */
 @Service
@@ -91,6 +93,11 @@ public class ReplayService {
         contracts.reload();
         EventFilter filter = selection.events();
         if (filter == null) {
+            String consumer = Objects.requireNonNull(selection.rejections()).consumer();
+            ProblemType.INVALID_PARAMETER.throwIf(
+                    StringUtils.hasLength(consumer)
+                            && contracts.history(consumer).revisions().isEmpty(),
+                    "There is no consumer with this id.");
             return new ReplayPreview(rejections.count(selection.openRejections()), true, Map.of(), null, null);
         }
         ProblemType.INVALID_PARAMETER.throwIf(

@@ -1,7 +1,5 @@
 package dev.eventreceipts.operations.retention;
 
-import dev.eventreceipts.Erasure;
-import dev.eventreceipts.Erasure.Counts;
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventSummary;
@@ -17,6 +15,7 @@ import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.rejection.RejectionRetention;
 import dev.eventreceipts.core.rejection.Resolution;
+import dev.eventreceipts.operations.retention.ErasureView.Counts;
 import dev.eventreceipts.outbound.outbox.MessageRetention;
 import dev.eventreceipts.support.audit.AuditRetention;
 import dev.eventreceipts.support.database.DatabaseClock;
@@ -96,11 +95,8 @@ class Eraser {
             return events.size() + rejections.size() + redactions.size();
         }
 
-        List<Erasure.Example> examples() {
-            return events.values().stream()
-                    .limit(MAX_EXAMPLES)
-                    .map(event -> new Erasure.Example(event.source(), event.id(), event.type(), event.subject()))
-                    .toList();
+        List<EventSummary> examples() {
+            return events.values().stream().limit(MAX_EXAMPLES).toList();
         }
     }
 

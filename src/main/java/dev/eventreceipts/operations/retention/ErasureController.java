@@ -1,13 +1,14 @@
 package dev.eventreceipts.operations.retention;
 
-import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.Erasure;
 import dev.eventreceipts.support.security.CurrentOperator;
-import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.headers.Header;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import java.net.URI;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,6 @@ class ErasureController {
      * @param source with {@code subject} or {@code text}, limits the erasure to this source
      * @param id with {@code source}, erases everything about this one event
      * @param text erases the events that contain this text of 4 to 1,000 characters, in any case
-     * @param preview whether to only count what would be erased
      * @param operator not needed if the operator is logged in
      */
     record ErasureRequest(
@@ -42,9 +42,12 @@ class ErasureController {
             @Nullable String source,
             @Nullable String id,
             @Nullable String text,
-            @Nullable Boolean preview,
             @Nullable String operator,
             @Nullable String reason) {
+
+        Erasure.Scope toScope() {
+            return ErasureService.toScope(subject, source, id, text);
+        }
 
         /** Hides the personal data, because Spring logs request bodies at the level DEBUG. */
         @Override
@@ -53,43 +56,43 @@ class ErasureController {
         }
     }
 
-    record ErasureView(@JsonUnwrapped Erasure erasure, String href) {
-
-        ErasureView(Erasure erasure) {
-            this(erasure, Links.to(ErasureService.path(erasure.id())));
-        }
+    @Operation(summary = "Counts what an erasure would remove, and changes nothing")
+    @PostMapping("/erasures/preview")
+    ErasureView.Preview previewErasure(@RequestBody ErasureRequest request) {
+        return erasures.preview(request.toScope());
     }
 
-    @Operation(summary = "Erases personal data in the background, or counts it; requires a reason")
+    @Operation(summary = "Erases personal data in the background; requires a reason")
+    @ApiResponse(
+            responseCode = "202",
+            description = "Started",
+            headers = @Header(name = "Location", description = "the erasure", schema = @Schema(type = "string")))
     @PostMapping("/erasures")
-    ResponseEntity<Object> startErasure(@RequestBody ErasureRequest request) {
-        Erasure.Scope scope = ErasureService.toScope(request.subject, request.source, request.id, request.text);
-        if (Boolean.TRUE.equals(request.preview)) {
-            return ResponseEntity.ok(erasures.preview(scope));
-        }
+    ResponseEntity<ErasureView> startErasure(@RequestBody ErasureRequest request) {
+        Erasure.Scope scope = request.toScope();
         if (request.reason == null || request.reason.isBlank()) {
             throw new ProblemException(ProblemType.INVALID_PARAMETER, "reason is required.");
         }
         ErasureView started =
                 getErasure(erasures.start(scope, CurrentOperator.actingAs(request.operator), request.reason));
-        return ResponseEntity.accepted().location(URI.create(started.href)).body(started);
+        return ResponseEntity.accepted().location(URI.create(started.href())).body(started);
     }
 
     @Operation(summary = "The latest fifty erasures, newest first")
     @GetMapping("/erasures")
     Page<ErasureView> listErasures() {
-        return new Page<>(erasures.findLatest().stream().map(ErasureView::new).toList(), null);
+        return new Page<>(erasures.findLatest(), null);
     }
 
     @Operation(summary = "An erasure and its progress")
     @GetMapping("/erasures/{id}")
     ErasureView getErasure(@PathVariable UUID id) {
-        return new ErasureView(erasures.find(id).orElseThrow(() -> ProblemException.notFound("erasure")));
+        return erasures.find(id).orElseThrow(() -> ProblemException.notFound("erasure"));
     }
 
     @Operation(summary = "Cancels an erasure after its current step")
     @PostMapping("/erasures/{id}/cancel")
     ErasureView cancelErasure(@PathVariable UUID id) {
-        return new ErasureView(erasures.cancel(id, CurrentOperator.actingAs(null)));
+        return erasures.cancel(id, CurrentOperator.actingAs(null));
     }
 }

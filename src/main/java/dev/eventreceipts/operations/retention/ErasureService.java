@@ -1,9 +1,9 @@
 package dev.eventreceipts.operations.retention;
 
 import dev.eventreceipts.Erasure;
-import dev.eventreceipts.Erasure.Counts;
 import dev.eventreceipts.operations.retention.Eraser.Findings;
 import dev.eventreceipts.operations.retention.Eraser.Table;
+import dev.eventreceipts.operations.retention.ErasureView.Counts;
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
@@ -12,6 +12,7 @@ import dev.eventreceipts.support.job.JobKind;
 import dev.eventreceipts.support.job.JobRequest;
 import dev.eventreceipts.support.job.JobService;
 import dev.eventreceipts.support.job.Step;
+import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.Paging;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Service;
@@ -70,14 +72,24 @@ public class ErasureService implements JobKind<Criterion> {
     /** The scope that a request specifies. An invalid scope results in status 400. */
     public static Erasure.Scope toScope(
             @Nullable String subject, @Nullable String source, @Nullable String id, @Nullable String text) {
+        long criteria = Stream.of(subject, id, text).filter(Objects::nonNull).count();
+        ProblemType.INVALID_PARAMETER.throwIf(
+                criteria != 1 || (id != null && source == null),
+                "Name either a subject, or the source and the id of an event, or a text.");
         try {
-            return new Erasure.Scope(subject, source, id, text);
+            if (source != null && id != null) {
+                return Erasure.Scope.byEvent(source, id);
+            }
+            Erasure.Scope scope = subject != null
+                    ? Erasure.Scope.bySubject(subject)
+                    : Erasure.Scope.byText(Objects.requireNonNull(text));
+            return source == null ? scope : scope.inSource(source);
         } catch (IllegalArgumentException e) {
             throw new ProblemException(ProblemType.INVALID_PARAMETER, Objects.requireNonNull(e.getMessage()));
         }
     }
 
-    public Erasure.Preview preview(Erasure.Scope scope) {
+    public ErasureView.Preview preview(Erasure.Scope scope) {
         Findings found = new Findings(Criterion.from(scope));
         boolean isComplete = true;
         boolean hasAllUndelivered = true;
@@ -88,7 +100,7 @@ public class ErasureService implements JobKind<Criterion> {
                 hasAllUndelivered &= eraser.searchUndelivered(table, found);
             }
         }
-        return new Erasure.Preview(eraser.count(found), isComplete, hasAllUndelivered, found.examples());
+        return new ErasureView.Preview(eraser.count(found), isComplete, hasAllUndelivered, found.examples());
     }
 
     /** Adds the job in the caller's transaction, if there is one, and returns its id. */
@@ -100,7 +112,7 @@ public class ErasureService implements JobKind<Criterion> {
     }
 
     /** Cancels an erasure after its current step, unless it has already ended. What it has erased stays erased. */
-    public Erasure cancel(UUID id, String operator) {
+    public ErasureView cancel(UUID id, String operator) {
         return database.inWriteTransaction(() -> {
             Job job = jobs.findAndLock(this, id).orElseThrow(() -> ProblemException.notFound("erasure"));
             if (!job.hasEnded()) {
@@ -112,12 +124,12 @@ public class ErasureService implements JobKind<Criterion> {
         });
     }
 
-    public Optional<Erasure> find(UUID id) {
+    public Optional<ErasureView> find(UUID id) {
         return jobs.find(this, id).map(ErasureService::toErasure);
     }
 
     /** Returns the latest fifty erasures, newest first. */
-    public List<Erasure> findLatest() {
+    public List<ErasureView> findLatest() {
         return jobs.findLatest(this, Limit.of(50)).stream()
                 .map(ErasureService::toErasure)
                 .toList();
@@ -222,7 +234,7 @@ public class ErasureService implements JobKind<Criterion> {
         return results;
     }
 
-    private static Erasure toErasure(Job job) {
+    private static ErasureView toErasure(Job job) {
         Map<String, Long> results = job.results();
         long open = results.getOrDefault(OPEN_REJECTIONS, 0L);
         Counts counts = new Counts(
@@ -231,14 +243,15 @@ public class ErasureService implements JobKind<Criterion> {
                 open + results.getOrDefault(CLOSED_REJECTIONS, 0L),
                 open,
                 results.getOrDefault(QUOTES, 0L));
-        return new Erasure(
+        return new ErasureView(
                 job.id(),
-                Erasure.State.valueOf(job.state().name()),
+                job.state(),
                 job.failure(),
                 counts,
                 job.operator(),
                 Objects.requireNonNull(job.reason()),
                 job.createdAt(),
-                job.endedAt());
+                job.endedAt(),
+                Links.to(path(job.id())));
     }
 }

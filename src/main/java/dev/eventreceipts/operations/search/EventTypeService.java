@@ -3,7 +3,6 @@ package dev.eventreceipts.operations.search;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toList;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Field;
@@ -57,7 +56,7 @@ public class EventTypeService {
     public record EventType(String type, long events, List<String> consumers, List<Sender> senders) {}
 
     /**
-     * @param schemaVersion null for rejected events whose schema version could not be read
+     * @param schemaVersion absent for rejected events whose schema version could not be read
      * @param events how many were accepted
      * @param rejected how many were rejected, even if a replay has accepted them since
      */
@@ -66,7 +65,7 @@ public class EventTypeService {
             String source,
             @Nullable String schemaVersion,
             long events,
-            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long rejected,
+            long rejected,
             Instant firstSeenAt,
             Instant lastSeenAt) {
 

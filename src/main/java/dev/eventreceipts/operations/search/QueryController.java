@@ -1,7 +1,6 @@
 package dev.eventreceipts.operations.search;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.EventSummary;
@@ -20,6 +19,9 @@ import dev.eventreceipts.support.web.Paging;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Hidden;
+import io.swagger.v3.oas.annotations.media.Content;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -120,6 +122,10 @@ class QueryController {
      * Recorded events as structured CloudEvents, one per line, oldest first. If the database fails during the export,
      * the connection is closed before the end of the body.
      */
+    @ApiResponse(
+            responseCode = "200",
+            description = "OK",
+            content = @Content(schema = @Schema(type = "string", format = "binary")))
     @GetMapping(path = "/events.jsonl", produces = "application/jsonl")
     void exportEvents(Filter filter, HttpServletResponse response) throws IOException {
         exports.record();
@@ -202,6 +208,5 @@ class QueryController {
     record Consumers(
             @JsonUnwrapped Page<ConsumerContract> page,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            String problem) {}
+            @Nullable String problem) {}
 }

@@ -38,8 +38,8 @@ public class UsageService {
     /**
      * The events of one source in one schema version with the same result.
      *
-     * @param schemaVersion the schema version that the events name; null if they name none
-     * @param reason why they were rejected; null if they were recorded
+     * @param schemaVersion the schema version that the events name; absent if they name none
+     * @param reason why they were rejected; absent if they were recorded
      */
     public record Usage(
             String source,

@@ -110,7 +110,7 @@ final class Listener implements Handler {
         attributes.put("from", Set.copyOf(method.contract().from()));
         attributes.put("key", order.map(Ordering::key));
         attributes.put("order", order.map(Ordering::mode));
-        attributes.put("by", order.map(Ordering::by));
+        attributes.put("orderBy", order.map(Ordering::by));
         attributes.put("timeout", method.limits().timeout());
         attributes.put("batchSize", Optional.ofNullable(method.limits().batchSize()));
         attributes.put("maxAttempts", method.limits().maxAttempts());

@@ -56,7 +56,7 @@ final class ListenerContractFactory {
         JacksonBinding binding = payloadType == null
                 ? null
                 : new JacksonBinding(annotation.id(), payloadType, findStyle(annotation, producers, host), host);
-        List<Field> fields = binding == null ? List.of() : binding.fields(annotation.key(), annotation.by());
+        List<Field> fields = binding == null ? List.of() : binding.fields(annotation.key(), annotation.orderBy());
         if (annotation.key().equals("subject")
                 && fields.stream().noneMatch(field -> field.name().equals("subject"))) {
             producers.forEach(producer -> warnIfWithoutSubject(annotation.id(), producer));
@@ -90,17 +90,24 @@ final class ListenerContractFactory {
     }
 
     private static @Nullable Ordering findOrdering(WebhookListener annotation, List<Field> fields) {
-        String by = annotation.by().isEmpty() ? null : annotation.by();
+        String by = annotation.orderBy().isEmpty() ? null : annotation.orderBy();
         if (annotation.key().isEmpty()) {
             Assert.isTrue(
                     annotation.order() == EventOrder.ONE_AT_A_TIME && by == null,
-                    "order and by need a key, as in key = \"customer\"");
+                    "order and orderBy need a key, as in key = \"customer\"");
             return null;
         }
+        List<String> names = fields.stream().map(Field::name).toList();
+        Assert.isTrue(
+                by == null || names.contains(by),
+                "orderBy must be one of the fields that the listener reads: " + names);
+        Assert.isTrue(
+                by == null || annotation.order() != EventOrder.STRICT,
+                "orderBy cannot be combined with STRICT, which keeps the order of arrival");
         Assert.isTrue(
                 fields.stream().noneMatch(field -> field.name().equals(by) && field.type() != Field.Type.INTEGER),
-                "by must name an integer, and " + by
-                        + " is none. Declare a numeric timestamp as a long, or remove by to order by the event's time");
+                "orderBy must name an integer, and " + by
+                        + " is none. Declare a numeric timestamp as a long, or remove orderBy to order by the event's time");
         return new Ordering(annotation.key(), annotation.order(), by);
     }
 

@@ -255,6 +255,8 @@ final class ListenerMethod {
                 stored.consumer(),
                 stored.source(),
                 stored.eventId(),
+                stored.type(),
+                stored.subject(),
                 stored.producer(),
                 stored.schemaVersion(),
                 stored.schemaVersionName(),

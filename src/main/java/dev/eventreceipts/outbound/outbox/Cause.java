@@ -1,7 +1,5 @@
 package dev.eventreceipts.outbound.outbox;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.support.web.CappedCount;
@@ -18,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * attempts had the same result, or their target is missing.
  *
  * @param since the earliest {@code changedAt} of these messages
- * @param missingTarget null if the cause is the result of an attempt
+ * @param missingTarget absent if the cause is the result of an attempt
  */
 public record Cause(
         String target,
@@ -26,7 +24,7 @@ public record Cause(
         String result,
         @JsonUnwrapped OutcomeCounts counts,
         Instant since,
-        @JsonInclude(Include.NON_NULL) @Nullable MissingTarget missingTarget) {
+        @Nullable MissingTarget missingTarget) {
 
     static final Comparator<Cause> LARGEST_FIRST =
             Comparator.comparingLong(cause -> -cause.events().value());

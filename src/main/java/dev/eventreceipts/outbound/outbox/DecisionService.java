@@ -293,7 +293,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
             if (command.decision.needsTarget()) {
                 probeAfterCommit(targets);
             }
-            List<String> paths = changed.stream().map(id -> "/outbox/" + id).toList();
+            List<String> paths = changed.stream().map(id -> "/messages/" + id).toList();
             String action = "outbox-" + command.decision.verb();
             String state = command.decision.state.toOutcome(false).toString();
             if (paths.size() == 1) {
@@ -329,8 +329,8 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
     /** The path of a list that includes the messages of these targets. */
     private static String toListPath(List<String> targets) {
         return targets.size() == 1
-                ? "/outbox?target=" + UriUtils.encode(targets.get(0), StandardCharsets.UTF_8)
-                : "/outbox";
+                ? "/messages?target=" + UriUtils.encode(targets.get(0), StandardCharsets.UTF_8)
+                : "/messages";
     }
 
     /** Applies the decision to the locked messages, and returns the ids of those that it has changed. */

@@ -6,6 +6,8 @@ import dev.eventreceipts.core.revision.InstanceTable;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.web.CappedCount;
+import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -96,6 +98,26 @@ class MessageRouter {
                 .find(consumer)
                 .map(ConsumerContract::deliverTo)
                 .orElse(null);
+    }
+
+    /**
+     * Rejects a mistyped name in a filter, which would silently match nothing. A former consumer or target is known
+     * while it has messages.
+     *
+     * @throws ProblemException with 400 if a name is given and unknown
+     */
+    void requireKnown(@Nullable String consumer, @Nullable String target) {
+        List<Route> routes = findRoutes(List.of(MessageState.values()));
+        ProblemType.INVALID_PARAMETER.throwIf(
+                consumer != null
+                        && contracts.history(consumer).revisions().isEmpty()
+                        && routes.stream().map(Route::consumer).noneMatch(consumer::equals),
+                "There is no consumer with this id.");
+        ProblemType.INVALID_PARAMETER.throwIf(
+                target != null
+                        && !findAvailableTargets().contains(target)
+                        && routes.stream().map(Route::target).noneMatch(target::equals),
+                "There is no target with this name.");
     }
 
     @Scheduled(fixedDelay = 3, timeUnit = TimeUnit.SECONDS)

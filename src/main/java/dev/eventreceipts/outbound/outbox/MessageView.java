@@ -1,6 +1,5 @@
 package dev.eventreceipts.outbound.outbox;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.outbound.outbox.OutboxMessage.PastAttempt;
@@ -34,7 +33,7 @@ public record MessageView(
         @Nullable Instant dueAt,
         EventSummary event,
         UUID idempotencyKey,
-        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean overtaken,
+        boolean overtaken,
         List<PastAttempt> history,
         String receipt,
         String href) {}

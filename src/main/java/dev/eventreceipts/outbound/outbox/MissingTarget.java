@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Why the messages of a consumer have nowhere to go.
  *
- * @param target the target that its contract names, and that no running instance has; null if the contract names no
+ * @param target the target that its contract names, and that no running instance has; absent if the contract names no
  *     target, or does not exist
  */
 public record MissingTarget(String consumer, @Nullable String target) {

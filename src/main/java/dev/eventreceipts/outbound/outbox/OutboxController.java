@@ -1,7 +1,5 @@
 package dev.eventreceipts.outbound.outbox;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.outbound.outbox.DecisionService.Command;
 import dev.eventreceipts.outbound.outbox.DecisionService.Decision;
@@ -12,6 +10,10 @@ import dev.eventreceipts.support.web.Paging;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.media.Schema;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -28,8 +30,6 @@ import org.springframework.web.bind.annotation.RestController;
 /** Lists messages and failures of targets, and takes the decisions of operators. */
 @RestController
 class OutboxController {
-
-    private static final String DECISION = "{decision:retry|resend|confirm|dismiss}";
 
     private final MessageRepository messages;
     private final MessageSearch search;
@@ -102,13 +102,13 @@ class OutboxController {
         return new Page<>(reports.findFailuresOf(reports.findAll()), null);
     }
 
-    @GetMapping("/outbox")
+    @GetMapping("/messages")
     @Operation(summary = "Messages to targets, the latest change first")
     Page<MessageView> listMessages(MessageFilter filter, Paging paging) {
         return search.find(filter, paging, "receipt.event").map(OutboxMessage::view);
     }
 
-    @GetMapping("/outbox/{id}")
+    @GetMapping("/messages/{id}")
     @Operation(summary = "A message, its attempts, and the error of the newest one")
     MessageView getMessage(@PathVariable UUID id) {
         return find(id).view();
@@ -118,11 +118,11 @@ class OutboxController {
         return messages.findById(id).orElseThrow(() -> ProblemException.notFound("message"));
     }
 
-    @PostMapping("/outbox/{id}/" + DECISION)
+    @PostMapping("/messages/{id}/{decision:retry|resend|confirm|dismiss}")
     @Operation(summary = "Retries, confirms or dismisses a message, or resends a delivered one")
     MessageView decideMessage(
             @PathVariable UUID id,
-            @PathVariable("decision") String verb,
+            @Schema(allowableValues = {"retry", "resend", "confirm", "dismiss"}) @PathVariable("decision") String verb,
             @RequestBody(required = false) @Nullable DecisionRequest request) {
         Decision decision = Decision.valueOf(verb.toUpperCase(Locale.ROOT));
         OutboxMessage message = find(id);
@@ -150,24 +150,52 @@ class OutboxController {
      * @param changed how many messages the request itself has changed
      * @param withoutData how many it could not resend, because retention or an erasure has removed their data
      */
-    record Changed(
-            long changed, @JsonInclude(Include.NON_DEFAULT) long withoutData) {}
+    record Changed(long changed, long withoutData) {}
 
-    /**
-     * Changes up to 1,000 messages. If more may match, the status is 202, and a job changes the rest in the background.
-     */
-    @PostMapping("/outbox/" + DECISION)
-    @Operation(
-            summary =
-                    "Applies the decision retry, confirm, dismiss or resend to all messages that match; by default, retry covers the retrying and failed ones")
-    ResponseEntity<Changed> decideMessages(
-            @PathVariable("decision") String verb,
-            MessageFilter filter,
-            @RequestBody(required = false) @Nullable DecisionRequest request) {
-        Decision decision = Decision.valueOf(verb.toUpperCase(Locale.ROOT));
-        if (decision == Decision.RESEND && filter.target() == null && filter.consumer() == null) {
-            throw new ProblemException(ProblemType.INVALID_PARAMETER, "consumer or target is required.");
-        }
+    @Retention(RetentionPolicy.RUNTIME)
+    @ApiResponse(responseCode = "200", description = "All matching messages are changed")
+    @ApiResponse(
+            responseCode = "202",
+            description = "Up to 1,000 messages are changed, and the rest follow in the background")
+    private @interface BulkResponses {}
+
+    /** Retries all messages that match; by default, the retrying and the failed ones. */
+    @BulkResponses
+    @PostMapping("/messages/retry")
+    ResponseEntity<Changed> retryMessages(
+            MessageFilter filter, @RequestBody(required = false) @Nullable DecisionRequest request) {
+        return decideAll(Decision.RETRY, filter, request);
+    }
+
+    /** Sends all delivered messages that match again; requires a consumer or a target. */
+    @BulkResponses
+    @PostMapping("/messages/resend")
+    ResponseEntity<Changed> resendMessages(
+            MessageFilter filter, @RequestBody(required = false) @Nullable DecisionRequest request) {
+        ProblemType.INVALID_PARAMETER.throwIf(
+                filter.target() == null && filter.consumer() == null, "consumer or target is required.");
+        return decideAll(Decision.RESEND, filter, request);
+    }
+
+    /** Records that the target has processed all messages that match; requires the outcome uncertain. */
+    @BulkResponses
+    @PostMapping("/messages/confirm")
+    ResponseEntity<Changed> confirmMessages(
+            MessageFilter filter, @RequestBody(required = false) @Nullable DecisionRequest request) {
+        return decideAll(Decision.CONFIRM, filter, request);
+    }
+
+    /** Gives up on all messages that match; requires an outcome. */
+    @BulkResponses
+    @PostMapping("/messages/dismiss")
+    ResponseEntity<Changed> dismissMessages(
+            MessageFilter filter, @RequestBody(required = false) @Nullable DecisionRequest request) {
+        return decideAll(Decision.DISMISS, filter, request);
+    }
+
+    private ResponseEntity<Changed> decideAll(
+            Decision decision, MessageFilter filter, @Nullable DecisionRequest request) {
+        routes.requireKnown(filter.consumer(), filter.target());
         Job job = decisions.decideAll(filter, toCommand(decision, filter.outcomesFor(decision), request));
         return ResponseEntity.status(job.hasEnded() ? HttpStatus.OK : HttpStatus.ACCEPTED)
                 .body(new Changed(job.count(DecisionService.CHANGED), job.count(DecisionService.WITHOUT_DATA)));

@@ -44,7 +44,7 @@ public class OutboxMessage implements Sized {
     /**
      * An attempt that has ended.
      *
-     * @param millis how long it took; null if its instance was stopped
+     * @param millis how long it took; absent if its instance was stopped
      * @param delivered whether the consumer has processed the event in this attempt
      * @param result how it ended, without details of the event
      * @param answer the response's body or the exception: up to 4,096 characters if this is the newest attempt and has
@@ -289,6 +289,6 @@ public class OutboxMessage implements Sized {
                 overtaken(),
                 history(),
                 receipt.href(),
-                Links.to("/outbox/" + id));
+                Links.to("/messages/" + id));
     }
 }

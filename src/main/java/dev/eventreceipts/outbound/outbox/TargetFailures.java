@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param causes first the consumers without a target, then the causes that are still retried, then those that need a
  *     decision; the largest first
  * @param blockedKeys the ten keys in strict order that a failed message has blocked most recently
- * @param nextAttemptAt null if nothing is sent until an operator decides
+ * @param nextAttemptAt absent if nothing is sent until an operator decides
  * @param lastFailed the five messages that have failed last
  */
 public record TargetFailures(

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *     unavailable. False if no message is on its way: the circuit breaker closes only after an attempt of its own
  *     instance, so it stays open after another instance has delivered the backlog, or an operator has dismissed it.
  * @param unfinished how many messages have each outcome
- * @param since when the oldest pending message began to wait; null if there is none
+ * @param since when the oldest pending message began to wait; absent if there is none
  * @param delivered how many messages were delivered in the last hour
  * @param superseded how many messages were superseded in the last hour
  */

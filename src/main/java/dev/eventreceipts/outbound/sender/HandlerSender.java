@@ -424,6 +424,8 @@ final class HandlerSender implements Sender {
                 stored.consumer(),
                 event.source(),
                 event.eventId(),
+                event.type(),
+                event.subject(),
                 event.producer(),
                 stored.schemaVersion(),
                 event.versionName(),

@@ -1,46 +1,61 @@
 package dev.eventreceipts.support.web;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import dev.eventreceipts.support.host.Host;
 import io.swagger.v3.core.converter.ModelConverter;
 import io.swagger.v3.core.util.AnnotationsUtils;
 import io.swagger.v3.core.util.Json;
+import io.swagger.v3.core.util.Yaml31;
 import io.swagger.v3.oas.annotations.OpenAPIDefinition;
 import io.swagger.v3.oas.annotations.enums.SecuritySchemeType;
 import io.swagger.v3.oas.annotations.info.Info;
 import io.swagger.v3.oas.annotations.security.SecurityRequirement;
 import io.swagger.v3.oas.annotations.security.SecurityScheme;
+import io.swagger.v3.oas.models.OpenAPI;
 import io.swagger.v3.oas.models.Paths;
-import io.swagger.v3.oas.models.media.Content;
 import io.swagger.v3.oas.models.media.JsonSchema;
+import io.swagger.v3.oas.models.media.Schema;
+import io.swagger.v3.oas.models.responses.ApiResponse;
 import io.swagger.v3.oas.models.responses.ApiResponses;
 import io.swagger.v3.oas.models.tags.Tag;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.springdoc.core.converters.ModelConverterRegistrar;
 import org.springdoc.core.customizers.GlobalOpenApiCustomizer;
-import org.springdoc.core.customizers.GlobalOperationCustomizer;
 import org.springdoc.core.properties.SpringDocConfigProperties;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Nullness;
 import org.springframework.util.CollectionUtils;
+import org.springframework.util.StringUtils;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 import org.springframework.web.servlet.DispatcherServlet;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
+/** Completes the OpenAPI description that springdoc derives from the controllers and their Javadoc. */
 @OpenAPIDefinition(
         info = @Info(title = "Event Receipts", version = "${spring.application.version:}"),
         security = @SecurityRequirement(name = "operator"))
 @SecurityScheme(name = "operator", type = SecuritySchemeType.HTTP, scheme = "basic")
 @SecurityScheme(name = "producer", type = SecuritySchemeType.HTTP, scheme = "bearer")
 @Configuration(proxyBeanMethods = false)
-@ConditionalOnClass(GlobalOperationCustomizer.class)
+@ConditionalOnClass(GlobalOpenApiCustomizer.class)
 class ApiDescription {
 
     /** @param operations a regular expression for the method and the path */
@@ -56,60 +71,116 @@ class ApiDescription {
             new Group("Stored events", ".* /(events|types|unhandled-types).*"),
             new Group("Rejections and replays", ".* /(rejections|replays).*"),
             new Group("Consumers and contracts", ".* /(consumers|contracts).*"),
-            new Group("Outbox", ".* /(outbox|target-failures).*"),
+            new Group("Messages", ".* /(messages|target-failures).*"),
             new Group("Operations", ".*"));
 
+    /**
+     * The operations for which the changelog promises compatibility, by method and path. All others are experimental.
+     */
+    private static final Pattern STABLE = Pattern.compile("(POST|OPTIONS) /events|POST /consumers/.*/(pause|resume)"
+            + "|\\w+ /(webhooks|receipts|rejections|messages|incidents|replays|erasures)(/.*)?");
+
     @Bean
-    static GlobalOpenApiCustomizer groupOperations() {
+    static GlobalOpenApiCustomizer completeDescription() {
         return api -> {
-            var alphabetical = new TreeMap<>(api.getPaths());
-            Paths grouped = new Paths();
-            for (Group group : GROUPS) {
-                api.addTagsItem(new Tag().name(group.name()));
-                alphabetical.forEach((path, item) -> item.readOperationsMap().forEach((method, operation) -> {
-                    if (CollectionUtils.isEmpty(operation.getTags())
-                            && (method + " " + path).matches(group.operations())) {
-                        operation.addTagsItem(group.name());
-                        grouped.addPathItem(path, item);
-                    }
-                }));
-            }
-            grouped.putAll(alphabetical); // An operation may declare a tag of its own.
-            api.setPaths(grouped);
+            addDeliveries(api);
+            api.getPaths()
+                    .forEach((path, item) -> item.readOperationsMap().forEach((method, operation) -> {
+                        operation
+                                .getResponses()
+                                .addApiResponse(ApiResponses.DEFAULT, new ApiResponse().$ref("Problem"));
+                        if (!STABLE.matcher(method + " " + path).matches()) {
+                            operation.addExtension("x-experimental", true);
+                            operation.setDescription((Objects.toString(operation.getDescription(), "")
+                                            + " **Experimental:** may change in any release.")
+                                    .strip());
+                        }
+                    }));
+            groupOperations(api);
         };
     }
 
-    /** Gives every 4xx and 5xx response the problem schema that {@link ApiErrorHandler} declares. */
-    @Bean
-    static GlobalOperationCustomizer describeProblems() {
-        return (operation, method) -> {
-            ApiResponses responses = operation.getResponses();
-            Content problem =
-                    Objects.requireNonNull(responses.get(ApiResponses.DEFAULT)).getContent();
-            responses.forEach((status, response) -> {
-                if (status.matches("[45].*")) {
-                    response.setContent(problem);
+    private static void addDeliveries(OpenAPI api) {
+        try (InputStream file = ApiDescription.class.getResourceAsStream("deliveries.yaml")) {
+            OpenAPI deliveries = Yaml31.mapper().readValue(file, OpenAPI.class);
+            deliveries
+                    .getPaths()
+                    .forEach((path, item) -> item.readOperationsMap()
+                            .forEach(api.getPaths().computeIfAbsent(path, absent -> item)::operation));
+            deliveries.getComponents().getSchemas().forEach(api.getComponents()::addSchemas);
+            api.getComponents()
+                    .responses(deliveries.getComponents().getResponses())
+                    .requestBodies(deliveries.getComponents().getRequestBodies());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void groupOperations(OpenAPI api) {
+        var alphabetical = new TreeMap<>(api.getPaths());
+        Paths grouped = new Paths();
+        for (Group group : GROUPS) {
+            api.addTagsItem(new Tag().name(group.name()));
+            alphabetical.forEach((path, item) -> item.readOperationsMap().forEach((method, operation) -> {
+                if (CollectionUtils.isEmpty(operation.getTags()) && (method + " " + path).matches(group.operations())) {
+                    operation.addTagsItem(group.name());
+                    grouped.addPathItem(path, item);
                 }
-            });
-            return operation;
-        };
+            }));
+        }
+        grouped.putAll(alphabetical); // An operation may declare a tag of its own.
+        api.setPaths(grouped);
     }
 
-    /** Describes a {@code JsonNode} and a {@code @JsonRawValue} as any JSON, and a {@code JsonPointer} as a string. */
+    /**
+     * Describes a {@code JsonNode} and a {@code @JsonRawValue} as any JSON, a {@code JsonPointer} as a string, and
+     * which members of a record are required.
+     */
     @Bean
     static ModelConverter describeJson() {
         return (type, context, chain) -> {
-            if (isOwnRequest()) {
-                Class<?> raw = Json.mapper().constructType(type.getType()).getRawClass();
-                if (raw == JsonNode.class
-                        || AnnotationsUtils.getAnnotation(JsonRawValue.class, type.getCtxAnnotations()) != null) {
-                    return new JsonSchema();
-                } else if (raw == JsonPointer.class) {
-                    type.setType(String.class);
+            if (!isOwnRequest()) {
+                return chain.next().resolve(type, context, chain);
+            }
+            Class<?> raw = Json.mapper().constructType(type.getType()).getRawClass();
+
+            if (raw == JsonNode.class
+                    || AnnotationsUtils.getAnnotation(JsonRawValue.class, type.getCtxAnnotations()) != null) {
+                return new JsonSchema();
+            } else if (raw == JsonPointer.class) {
+                type.setType(String.class);
+            }
+            Schema<?> schema = chain.next().resolve(type, context, chain);
+            if (raw.isRecord() && schema != null) {
+                String reference = schema.get$ref();
+                markRequired(
+                        raw,
+                        reference == null
+                                ? schema
+                                : context.getDefinedModels().get(StringUtils.getFilename(reference)));
+            }
+            return schema;
+        };
+    }
+
+    /** A component is required unless it is nullable, or {@code @JsonInclude} omits it when it is empty. */
+    private static void markRequired(Class<?> record, @Nullable Schema<?> schema) {
+        if (schema != null && schema.getProperties() != null) {
+            Set<String> required = new TreeSet<>(Objects.requireNonNullElse(schema.getRequired(), List.of()));
+            for (Method accessor : record.getDeclaredMethods()) {
+                if (Nullness.forMethodReturnType(accessor) != Nullness.NULLABLE
+                        && !omitsEmpty(accessor)
+                        && !omitsEmpty(record)) {
+                    required.add(accessor.getName());
                 }
             }
-            return chain.next().resolve(type, context, chain);
-        };
+            schema.setRequired(List.copyOf(required)); // This keeps only the names of properties.
+        }
+    }
+
+    private static boolean omitsEmpty(AnnotatedElement element) {
+        JsonInclude include = element.getAnnotation(JsonInclude.class);
+        return include != null && include.value() == JsonInclude.Include.NON_EMPTY;
     }
 
     /**

@@ -1,14 +1,12 @@
 package dev.eventreceipts.support.web;
 
-import io.swagger.v3.oas.annotations.media.Content;
-import io.swagger.v3.oas.annotations.media.Schema;
-import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.TypeMismatchException;
 import org.springframework.dao.DataAccessResourceFailureException;
@@ -35,6 +33,7 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.context.request.WebRequest;
 import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
 import org.springframework.web.servlet.mvc.method.annotation.ResponseEntityExceptionHandler;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /**
  * Answers every error as a problem (RFC 9457), whatever the {@code Accept} header says. Spring's own messages quote the
@@ -51,16 +50,8 @@ class ApiErrorHandler extends ResponseEntityExceptionHandler {
             URI.class, "a URI",
             Instant.class, "a time with offset, such as 2026-01-15T10:00:00Z (in a URL, write + as %2B)");
 
-    /** An error (RFC 9457). Clients may rely on {@code type} and {@code reason}. */
-    private record Problem(String type, String title, int status, String detail, String reason) {}
-
     /** Answers a {@link ProblemException}, including one that the constructor of a bound record has thrown. */
     @ExceptionHandler
-    @ApiResponse(
-            responseCode = "default",
-            description = "A problem (RFC 9457)",
-            content =
-                    @Content(mediaType = "application/problem+json", schema = @Schema(implementation = Problem.class)))
     ResponseEntity<Object> problem(ProblemException e) {
         return response(e.getBody(), e.getHeaders());
     }
@@ -159,6 +150,12 @@ class ApiErrorHandler extends ResponseEntityExceptionHandler {
         }
         if (e instanceof MethodArgumentNotValidException invalid) {
             return invalidParameter(invalid.getFieldErrors().get(0).unwrap(TypeMismatchException.class));
+        }
+        if (e.getCause() instanceof UnrecognizedPropertyException unknown) {
+            return unknown.getKnownPropertyIds().stream()
+                    .map(String::valueOf)
+                    .sorted()
+                    .collect(Collectors.joining(", ", "The request body has an unknown member; allowed are ", "."));
         }
         return e instanceof HttpMessageNotReadableException
                 ? "The request body is not valid JSON, or does not have the documented members."

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One page of a listing.
  *
- * @param next the cursor of the next page; null on the last one
+ * @param next the cursor of the next page; absent on the last one
  */
 public record Page<T>(List<T> items, @Nullable String next) {
 

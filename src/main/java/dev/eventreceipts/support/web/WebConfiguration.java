@@ -76,7 +76,8 @@ class WebConfiguration implements WebMvcConfigurer {
         if (text.matches("[+-].*")) {
             throw new IllegalArgumentException("The year must be between 0 and 9999.");
         }
-        return text.isEmpty() ? null : Instant.parse(text);
+        String withColon = text.replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2"); // Generated Python clients write +0000.
+        return text.isEmpty() ? null : Instant.parse(withColon);
     }
 
     /**

@@ -210,7 +210,7 @@ class ForwardIntegrationTests {
 
     private String awaitMessage(String outcome) {
         return await().until(
-                        () -> ada.get("/outbox?outcome=" + outcome + "&id=" + id)
+                        () -> ada.get("/messages?outcome=" + outcome + "&id=" + id)
                                 .text(),
                         text -> text.contains(id));
     }
@@ -294,7 +294,7 @@ class ForwardIntegrationTests {
                         .find("forward-accounts")
                         .circuitBreakerOpen())
                 .isFalse();
-        await().until(() -> ada.get("/outbox?target=forward-accounts&outcome=retrying")
+        await().until(() -> ada.get("/messages?target=forward-accounts&outcome=retrying")
                 .text()
                 .contains("not sent: the tenant's URL"));
         sendStripeEvent("accounts/acme", "secret-of-acme", id);
@@ -375,8 +375,8 @@ class ForwardIntegrationTests {
     }
 
     private static void awaitFailureWithoutRequest(Receiver operator, String target) {
-        await().untilAsserted(() -> assertThat(
-                        operator.get("/outbox?outcome=failed&target=" + target).text())
+        await().untilAsserted(() -> assertThat(operator.get("/messages?outcome=failed&target=" + target)
+                        .text())
                 .contains("No request is stored for this event", "dismiss the message."));
     }
 
@@ -535,7 +535,7 @@ class ForwardIntegrationTests {
         send("stripe", "{\"id\":\"" + id + "\",\"type\":\"foreign\"}");
 
         await().untilAsserted(() -> assertThat(
-                        ada.get("/outbox?outcome=failed&id=" + id).text())
+                        ada.get("/messages?outcome=failed&id=" + id).text())
                 .contains("accepts only the events of github"));
         assertThat(forwarded(1).get(0).path).isEqualTo("/stripe");
     }

@@ -235,7 +235,7 @@ class WebhookRetryIntegrationTests {
 
         assertThat(recorded.line()).isEqualTo("201 effect-recorded");
         assertThat(recorded.at("/event/id")).matches(id + "~\\p{XDigit}{16}");
-        assertThat(ada.get("/outbox/" + recorded.at("/receipts/0/id")).at("/target"))
+        assertThat(ada.get("/messages/" + recorded.at("/receipts/0/id")).at("/target"))
                 .isEqualTo("away");
         assertThat(ada.get(conflict).at("/resolution")).isEqualTo("resolved");
         String retry = stripe(200, 0).send().at("/rejection");
@@ -284,9 +284,9 @@ class WebhookRetryIntegrationTests {
 
     private static String countReplayForOther(String from) {
         return ada.post(
-                        "/replays",
+                        "/replays/preview",
                         JSON,
-                        "{\"preview\":true,\"events\":{\"consumer\":\"other\",\"from\":\"%s\"}}".formatted(from))
+                        "{\"events\":{\"consumer\":\"other\",\"from\":\"%s\"}}".formatted(from))
                 .at("/total");
     }
 

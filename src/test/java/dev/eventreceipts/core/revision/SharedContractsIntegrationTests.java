@@ -121,7 +121,7 @@ class SharedContractsIntegrationTests {
                 WebClient browser = new WebClient()) {
             old.declare("other", contract("other", 1));
             assertThat(old.deliver("other", 1).status()).isEqualTo(201);
-            String message = "/outbox/" + old.deliver("early", 1).at("/receipts/0/id");
+            String message = "/messages/" + old.deliver("early", 1).at("/receipts/0/id");
 
             assertThat(old.client.get("/target-failures").at("/items/0/causes/0/result"))
                     .isEqualTo("no running instance has billing for the consumer early");

@@ -126,7 +126,7 @@ class CompatibilityIntegrationTests {
             String contract = CONTRACT.replace("  - { version: 1 }\n", "");
 
             Response report = check("", contract);
-            Response problem = check("&fail-on-breaking=true", contract);
+            Response problem = check("&failOnBreaking=true", contract);
 
             assertThat(report.status()).isEqualTo(200);
             assertThat(report.at("/verdict")).isEqualTo("breaking");
@@ -135,7 +135,7 @@ class CompatibilityIntegrationTests {
             assertThat(problem.line()).isEqualTo("409  breaking-contract");
             assertThat(problem.at("/detail")).isEqualTo(report.at("/summary"));
             assertThat(problem.body().at("/report")).isEqualTo(report.body());
-            assertThat(check("&fail-on-breaking=true", CONTRACT).status()).isEqualTo(200);
+            assertThat(check("&failOnBreaking=true", CONTRACT).status()).isEqualTo(200);
         }
 
         @ParameterizedTest

@@ -175,9 +175,9 @@ class NightIntegrationTests {
 
         billing = Billing.WORKS;
         pay(1);
-        eventually(
-                () -> assertThat(asAda(next()).get("/outbox?outcome=delivered").text())
-                        .contains(sent.get(sent.size() - 1)));
+        eventually(() -> assertThat(
+                        asAda(next()).get("/messages?outcome=delivered").text())
+                .contains(sent.get(sent.size() - 1)));
 
         String rejected = "payments does not accept schema version 2025-03-31.basil from stripe";
         apiVersion = "2025-03-31.basil";
@@ -440,9 +440,9 @@ class NightIntegrationTests {
         billing = behaviour;
         pay(1);
         String id = sent.get(sent.size() - 1);
-        eventually(
-                () -> assertThat(asAda(next()).get("/outbox?outcome=uncertain").text())
-                        .contains(id));
+        eventually(() -> assertThat(
+                        asAda(next()).get("/messages?outcome=uncertain").text())
+                .contains(id));
         return id;
     }
 

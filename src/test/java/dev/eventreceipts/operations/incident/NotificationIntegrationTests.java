@@ -337,7 +337,7 @@ class NotificationIntegrationTests {
         String title = "Events of incidents are failing";
         isChatBroken = true;
         second.client().as("Bearer shop-token").post("/events", Map.of(), "no event");
-        eventually(() -> assertThat(ada.get("/outbox?outcome=failed").body().path("items"))
+        eventually(() -> assertThat(ada.get("/messages?outcome=failed").body().path("items"))
                 .hasSizeGreaterThan(1));
         checkForChanges();
         checkForChanges();
@@ -346,7 +346,7 @@ class NotificationIntegrationTests {
                         log.getAll(),
                         ada.get("/target-failures").text(),
                         first.consolePage("/console/consumer?id="
-                                + ada.get("/outbox?target=chat").at("/items/0/consumer"))))
+                                + ada.get("/messages?target=chat").at("/items/0/consumer"))))
                 .noneMatch(text -> text.contains("s3cr3t"));
 
         assertThat(first.consolePage("/console")).contains(title).containsPattern("Events: \\d+ failed\\.");
@@ -354,10 +354,10 @@ class NotificationIntegrationTests {
         isChatBroken = false;
 
         eventually(() -> {
-            ada.get("/outbox?outcome=failed")
+            ada.get("/messages?outcome=failed")
                     .body()
                     .path("items")
-                    .forEach(message -> decide("/outbox/" + message.path("id").asString() + "/retry"));
+                    .forEach(message -> decide("/messages/" + message.path("id").asString() + "/retry"));
             assertThat(messagesAbout(title)).hasSize(2).last().asString().startsWith("Incident closed");
         });
     }
@@ -441,6 +441,7 @@ class NotificationIntegrationTests {
         backdate("producer", "failure_from", "name = 'ci'", "10 minutes");
         eventually(() -> assertThat(messagesAbout(title)).hasSize(2).allMatch(text -> text.contains("Configure the")));
 
+        assertThat(ada.get(page.replace("/console", "")).at("/count")).isEqualTo("10");
         String dismiss = page.replace("/console", "") + "/dismiss";
         var json = Map.of("Content-Type", "application/json");
         assertThat(ada.post(dismiss, json, "{}").status()).isEqualTo(400);
@@ -518,7 +519,7 @@ class NotificationIntegrationTests {
         billingStatus = 200;
         String message = send("queued").at("/receipts/0/id");
         eventually(
-                () -> assertThat(ada.get("/outbox/" + message).at("/outcome")).isEqualTo("delivered"));
+                () -> assertThat(ada.get("/messages/" + message).at("/outcome")).isEqualTo("delivered"));
         String update = "update event_receipts_outbox set %s where receipt = '" + message + "'";
         PostgresServer.execute(
                 database,

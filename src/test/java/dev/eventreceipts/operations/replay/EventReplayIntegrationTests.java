@@ -90,7 +90,7 @@ class EventReplayIntegrationTests {
             declare("mail", "types: [order.shipped, order.returned], versions: [1, 2], " + READS_STATUS);
             String expected = "{\"effect-recorded\":5,\"schema-version-not-accepted\":1}";
 
-            Response preview = act("/replays", "{\"preview\":true,%s}".formatted(eventsFor("invoices", "")));
+            Response preview = act("/replays/preview", "{%s}".formatted(eventsFor("invoices", "")));
             assertThat(preview.at("/total")).isEqualTo("6");
             assertThat(preview.body().path("results")).hasToString(expected);
             assertThat(findMessages("invoices")).containsExactly("processed");

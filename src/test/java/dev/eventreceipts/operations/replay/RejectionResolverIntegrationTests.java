@@ -169,7 +169,7 @@ class RejectionResolverIntegrationTests {
 
             await().untilAsserted(() -> {
                 resolver.run();
-                assertThat(act("/replays", "{\"preview\":true,\"rejections\":%s}".formatted(ofThisTest()))
+                assertThat(act("/replays/preview", "{\"rejections\":%s}".formatted(ofThisTest()))
                                 .at("/total"))
                         .isEqualTo("500");
             });

@@ -89,14 +89,14 @@ class ReplayAfterRetentionIntegrationTests {
 
         assertThat(replayed.line()).isEqualTo("200 duplicate-or-replay-suppressed");
         assertThat(receiver.get(rejection).at("/resolution")).isEqualTo("resolved");
-        assertThat(receiver.get("/outbox").body().required("items")).isEmpty();
+        assertThat(receiver.get("/messages").body().required("items")).isEmpty();
     }
 
     @Test
     void replayedEventStaysWithTheTargetThatHasConfirmedIt() {
         changeContract("mail", "versions: [1]\ndeliver-to: old");
         String message =
-                "/outbox/" + receiver.binary(id, Receiver.data(1, "paid")).at("/receipts/0/id");
+                "/messages/" + receiver.binary(id, Receiver.data(1, "paid")).at("/receipts/0/id");
         await().until(() -> receiver.get(message).at("/outcome").equals("delivered"));
         ManualRetention.removeAll(running, false);
         changeContract("billing", "versions: [1]");
@@ -121,7 +121,7 @@ class ReplayAfterRetentionIntegrationTests {
         changeContract("billing", "versions: [1]");
         assertThat(receiver.post(rejection + "/replay", JSON, "{}").status()).isEqualTo(201);
 
-        Response preview = receiver.post("/replays", JSON, "{\"events\":{\"consumer\":\"mail\"},\"preview\":true}");
+        Response preview = receiver.post("/replays/preview", JSON, "{\"events\":{\"consumer\":\"mail\"}}");
 
         assertThat(preview.at("/total")).isEqualTo("0");
     }
@@ -151,7 +151,7 @@ class ReplayAfterRetentionIntegrationTests {
 
         assertThat(jdbc.queryForList("select data_removed from event_receipts_event", Boolean.class))
                 .containsExactly(false);
-        String message = "/outbox/" + Ids.receiptId(Receiver.SOURCE, id, "billing");
+        String message = "/messages/" + Ids.receiptId(Receiver.SOURCE, id, "billing");
         await().until(() -> receiver.get(message).at("/outcome").equals("delivered"));
     }
 

@@ -182,7 +182,9 @@ class ReplayJobIntegrationTests {
                     "{\"events\":{\"consumer\":\"orders\",\"from\":\"2026-02-01T00:00:00Z\",\"to\":\"2026-01-01T00:00:00Z\"}}",
                     "{\"events\":{\"consumer\":\"nobody\"}}",
                     "{\"rejections\":{},\"rate\":0}",
-                    "{\"rejections\":{\"from\":\"yesterday\"}}"
+                    "{\"rejections\":{\"from\":\"yesterday\"}}",
+                    "{\"rejections\":{},\"preview\":true}",
+                    "{\"rejections\":{\"consumer\":\"mistyped\"}}"
                 })
         void unclearRequestStartsNothing(String body) {
             assertThat(act("/replays", body).line()).isEqualTo("400  invalid-parameter");
@@ -192,12 +194,11 @@ class ReplayJobIntegrationTests {
         @Test
         void emptyTextSelectsRejectionsWithoutThatAttribute() {
             reject(2);
-            String selection =
-                    "{\"preview\":true,\"rejections\":" + ofThisTest().replaceFirst("\\{", "{\"%s\":\"\",") + "}";
+            String selection = "{\"rejections\":" + ofThisTest().replaceFirst("\\{", "{\"%s\":\"\",") + "}";
 
-            assertThat(act("/replays", selection.formatted("producer")).at("/total"))
+            assertThat(act("/replays/preview", selection.formatted("producer")).at("/total"))
                     .isEqualTo("2");
-            assertThat(act("/replays", selection.formatted("consumer")).at("/total"))
+            assertThat(act("/replays/preview", selection.formatted("consumer")).at("/total"))
                     .isEqualTo("0");
         }
 
@@ -208,8 +209,8 @@ class ReplayJobIntegrationTests {
             deliver(4);
             String selection = "\"rejections\":" + ofThisTest();
 
-            assertThat(act("/replays", "{\"preview\":true," + selection + "}").text())
-                    .isEqualTo("{\"total\":13,\"complete\":true}");
+            assertThat(act("/replays/preview", "{" + selection + "}").text())
+                    .isEqualTo("{\"total\":13,\"complete\":true,\"results\":{}}");
             String replay = start("{\"operator\":\"ada\",\"reason\":\"accepts 3 now\"," + selection + "}");
             JsonNode finished = awaitState(replay, "finished");
 

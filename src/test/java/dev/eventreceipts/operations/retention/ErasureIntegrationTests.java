@@ -178,13 +178,16 @@ class ErasureIntegrationTests {
             String closed = send(Receiver.newId(), "unknown", "charge", body).at("/rejection");
             receiver.post(closed + "/dismiss", JSON, "{\"reason\":\"asked by " + address + "\"}");
             receiver.post("/replays", JSON, "{\"rejections\":{\"subject\":\"" + address + "\"}}");
-            await().until(() -> receiver.items("/outbox", paid)
+            await().until(() -> receiver.items("/messages", paid)
                     .at("/0/outcome")
                     .asString("")
                     .equals("failed"));
             assertThat(dump()).contains(address, hex(address));
 
-            Response preview = receiver.post("/erasures", JSON, "{\"preview\":true,\"text\":\"" + address + "\"}");
+            String meantAsPreview = "{\"preview\":true,\"reason\":\"test\",\"text\":\"" + address + "\"}";
+            assertThat(receiver.post("/erasures", JSON, meantAsPreview).at("/detail"))
+                    .endsWith("unknown member; allowed are id, operator, reason, source, subject, text.");
+            Response preview = receiver.post("/erasures/preview", JSON, "{\"text\":\"" + address + "\"}");
             Response erasure = erase("\"text\":\"%s\"".formatted(address.toUpperCase(Locale.ROOT)), "for " + address);
 
             assertThat(preview.at("/complete")).isEqualTo("true");
@@ -281,7 +284,7 @@ class ErasureIntegrationTests {
 
             assertThat(erasure.at("/counts/events") + erasure.at("/counts/quotes"))
                     .isEqualTo("01");
-            assertThat(receiver.items("/outbox", id).at("/0/outcome").asString())
+            assertThat(receiver.items("/messages", id).at("/0/outcome").asString())
                     .isEqualTo("failed");
             assertIsGone(name);
         }
@@ -401,7 +404,7 @@ class ErasureIntegrationTests {
                 assertThat(receiver.get(path).status()).as(path).isEqualTo(200);
             }
             String message =
-                    receiver.get("/outbox" + query + "&outcome=dismissed").at("/items/0/href");
+                    receiver.get("/messages" + query + "&outcome=dismissed").at("/items/0/href");
             receiver.post(message + "/retry", JSON, "{\"reason\":\"a test\"}");
             await().until(() -> receiver.get(message).at("/result").startsWith("not sent"));
         }

@@ -64,7 +64,7 @@ class QueryIntegrationTests {
             while (true) {
                 assertThat(page.path("items")).hasSizeLessThanOrEqualTo(3);
                 listed.addAll(texts(page.path("items"), "/event/id"));
-                if (page.path("next").isNull()) {
+                if (page.path("next").isMissingNode()) {
                     break;
                 }
                 record(subject);
@@ -87,7 +87,7 @@ class QueryIntegrationTests {
             JsonNode page = receiver.get(query).body();
             while (true) {
                 listed.addAll(texts(page.path("items"), "/href"));
-                if (page.path("next").isNull()) {
+                if (page.path("next").isMissingNode()) {
                     break;
                 }
                 receiver.binary(id, Receiver.data(3, "status-0"));
@@ -194,7 +194,7 @@ class QueryIntegrationTests {
                 /receipts?limit=201            | limit must be an integer from 1 to 200.
                 /rejections?state=open         | state must be rejected or contract-update-required. For open rejections, use resolution.
                 /rejections?resolution=closed  | resolution must be open, resolved or dismissed.
-                /outbox?outcome=broken           | outcome must be one of failed, uncertain, retrying, pending, dismissed, delivered, superseded.
+                /messages?outcome=broken           | outcome must be one of failed, uncertain, retrying, pending, dismissed, delivered, superseded.
                 /rejections?cursor=x           | cursor must be the value of next from the previous page.
                 """)
         void badParameterIsExplained(String path, String detail) {

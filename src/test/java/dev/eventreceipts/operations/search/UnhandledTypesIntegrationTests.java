@@ -299,7 +299,7 @@ class UnhandledTypesIntegrationTests {
         private List<String> readAll(String address) {
             JsonNode page = ada.get(address).body();
             List<String> titles = new ArrayList<>(titlesOf(page));
-            while (!page.path("next").isNull()) {
+            while (!page.path("next").isMissingNode()) {
                 page = ada.get(address + "&cursor=" + page.path("next").stringValue())
                         .body();
                 titles.addAll(titlesOf(page));

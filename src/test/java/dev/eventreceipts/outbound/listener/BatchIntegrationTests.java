@@ -248,7 +248,8 @@ class BatchIntegrationTests {
         sendBacklog(shared, "a");
 
         patiently()
-                .untilAsserted(() -> assertThat(shared.operator().get("/outbox").text())
+                .untilAsserted(() -> assertThat(
+                                shared.operator().get("/messages").text())
                         .contains("your code caught an exception of a @Transactional method", "or do not catch it."));
         assertThat(booked(shared)).isEmpty();
     }

@@ -243,7 +243,20 @@ class ListenerAnnotationsTests {
         ValidEvent event = event("{\"amount_paid\":-4}");
         Receipt any = TestReceipts.of("shop", Map.of());
         var receipt = new ImmutableReceipt(
-                any.id(), "shop", "urn:a", "1", "github", 1, null, 1, any.projection(), any.recordedAt(), false, 1);
+                any.id(),
+                "shop",
+                "urn:a",
+                "1",
+                "a",
+                null,
+                "github",
+                1,
+                null,
+                1,
+                any.projection(),
+                any.recordedAt(),
+                false,
+                1);
 
         assertThat(stored.verdict(event)).isInstanceOf(Verdict.Accepted.class);
         assertThatExceptionOfType(NonRetryableEventException.class)

@@ -203,7 +203,7 @@ class ListenerIntegrationTests {
     }
 
     @Test
-    void listenerErasesItsOwnEventAfterItsCommit(@Autowired EventReceipts receipts) {
+    void listenerErasesItsOwnEventAfterItsCommit() {
         String id = "private-" + Receiver.newId();
         Map<String, String> headers = Receiver.headers(Receiver.newId());
         headers.put("ce-type", "order.placed");
@@ -213,9 +213,10 @@ class ListenerIntegrationTests {
         producer.post("/events", headers, data);
 
         await().until(() -> !effects(id, "erase").isEmpty());
-        UUID erasure = UUID.fromString(effects(id, "erase").get(0));
-        await().until(() -> receipts.findErasure(erasure).orElseThrow().state() == Erasure.State.FINISHED);
-        assertThat(receipts.findErasure(erasure).orElseThrow().counts()).isEqualTo(new Erasure.Counts(1, 0, 0, 0, 0));
+        String erasure = "/erasures/" + effects(id, "erase").get(0);
+        await().until(() -> operator.get(erasure).state().equals("finished"));
+        assertThat(operator.get(erasure).body().path("counts")).hasToString("""
+                {"events":1,"undeliveredMessages":0,"rejections":0,"openRejections":0,"quotes":0}""");
         assertThat(producer.post("/events", headers, data).at("/erased")).isEqualTo("true");
         assertThat(effects(id, "ship")).hasSize(1);
     }
@@ -228,13 +229,11 @@ class ListenerIntegrationTests {
                 .isDeliveredTo("book", "archive");
 
         UUID erasure = transactions.execute(status -> {
-            assertThat(receipts.previewErasure(scope).counts().events()).isOne();
-            assertThat(receipts.findErasure(UUID.randomUUID())).isEmpty();
             status.setRollbackOnly();
             return receipts.erase(scope, "a mistake");
         });
 
-        assertThat(receipts.findErasure(erasure)).isEmpty();
+        assertThat(operator.get("/erasures/" + erasure).status()).isEqualTo(404);
     }
 
     @Test
@@ -308,7 +307,7 @@ class ListenerIntegrationTests {
 
         assertThat(outcomeOf(id, "book")).isEqualTo("failed");
         assertThat(effects(id, "book")).isEmpty();
-        assertThat(operator.get("/outbox?target=book&outcome=failed").text()).contains("no such customer");
+        assertThat(operator.get("/messages?target=book&outcome=failed").text()).contains("no such customer");
     }
 
     @Test

@@ -206,7 +206,20 @@ class ListenerRegistryTests {
                 "evt_1", "urn:a", "invoice.paid", null, null, null, null, Map.of(), null, body, named, null);
         Receipt old = TestReceipts.of("book", Map.of("total", 1));
         var receipt = new ImmutableReceipt(
-                old.id(), "book", "urn:a", "evt_1", "stripe", 1, null, 1, old.projection(), old.recordedAt(), false, 1);
+                old.id(),
+                "book",
+                "urn:a",
+                "evt_1",
+                "a",
+                null,
+                "stripe",
+                1,
+                null,
+                1,
+                old.projection(),
+                old.recordedAt(),
+                false,
+                1);
         find(books)
                 .handlers()
                 .get(0)
@@ -257,6 +270,8 @@ class ListenerRegistryTests {
                         "a",
                         "urn:a",
                         "1",
+                        "a",
+                        null,
                         "github",
                         1,
                         null,
@@ -343,7 +358,7 @@ class ListenerRegistryTests {
     }
 
     static class UnknownCount {
-        @WebhookListener(id = "a", from = "github", type = "a", key = "id", by = "revision")
+        @WebhookListener(id = "a", from = "github", type = "a", key = "id", orderBy = "revision")
         void listen(Invoice invoice) {}
     }
 
@@ -399,7 +414,7 @@ class ListenerRegistryTests {
                 type = "a",
                 key = "id",
                 order = EventOrder.STRICT,
-                by = "amountPaid")
+                orderBy = "amountPaid")
         void listen(Invoice invoice) {}
     }
 
@@ -414,10 +429,10 @@ class ListenerRegistryTests {
             OtherComponent  | Jackson cannot create a java.lang.Runnable. Give it
             AnyProducer     | write their payloads in different styles. Specify which producer it listens to
             NoCondition     | when = "/livemode" must compare a JSON Pointer or an attribute with a value
-            NoKey           | order and by need a key
+            NoKey           | order and orderBy need a key
             UnknownKey      | must be subject, the name of an extension, or one of the fields that the consumer reads
-            UnknownCount    | must be one of the fields that the consumer reads: [id, amountPaid, number]
-            StrictCount     | cannot be combined with strict
+            UnknownCount    | orderBy must be one of the fields that the listener reads: [id, amountPaid, number]
+            StrictCount     | orderBy cannot be combined with STRICT
             BatchWithoutList       | Make each parameter a List
             BatchWithOneReceipt    | Make each parameter a List
             BatchWithoutParameters | Make each parameter a List
@@ -440,7 +455,7 @@ class ListenerRegistryTests {
     static class SeveralMistakes {
         record Change(String id, Instant changedAt) {}
 
-        @WebhookListener(id = "a", from = "github", type = "a", key = "id", by = "changedAt")
+        @WebhookListener(id = "a", from = "github", type = "a", key = "id", orderBy = "changedAt")
         void byTime(Change change) {}
 
         @Async
@@ -457,7 +472,7 @@ class ListenerRegistryTests {
         assertThatExceptionOfType(InvalidSetupException.class)
                 .isThrownBy(() -> find(new SeveralMistakes()))
                 .withMessageContainingAll(
-                        "byTime is misconfigured: by must name an integer",
+                        "byTime is misconfigured: orderBy must name an integer",
                         "later is misconfigured: @Async",
                         "reading is misconfigured");
     }

@@ -280,7 +280,7 @@ class OtherSystemsIntegrationTests {
         sendMany("hopeless", 1);
         awaitMessages("hopeless", "state = 'failed'", 1);
 
-        post(client, "/outbox/retry?consumer=hopeless");
+        post(client, "/messages/retry?consumer=hopeless");
 
         awaitMessages("hopeless", "state = 'failed'", 1);
         assertThat(calls).containsExactly("attempt 1", "attempt 2", "attempt 1", "attempt 2");

@@ -434,7 +434,7 @@ class PayloadChangeIntegrationTests {
 
             eventually(() -> rows(with).equals(List.of("greet sub_1 active")));
             eventually(() ->
-                    without.operator().get("/outbox?outcome=failed").text().contains("no longer fits"));
+                    without.operator().get("/messages?outcome=failed").text().contains("no longer fits"));
         }
     }
 
@@ -465,7 +465,8 @@ class PayloadChangeIntegrationTests {
                 next.bean(Outbox.class).stop();
                 next.send(subscription(UPDATED, "sub_1", BASIL));
             }
-            eventually(() -> old.operator().get("/outbox?outcome=failed").text().contains("no longer fits"));
+            eventually(
+                    () -> old.operator().get("/messages?outcome=failed").text().contains("no longer fits"));
             old.bean(DeploymentReplay.class).run();
             assertThat(deploymentsInAuditLog(old)).isEmpty();
         }

@@ -72,10 +72,10 @@ class RenamedListenerIntegrationTests {
     }
 
     private static String previewWarning(Deployment deployment, String consumer) {
-        String request = "{\"preview\": true, \"events\": {\"consumer\": \"%s\"}}".formatted(consumer);
+        String request = "{\"events\": {\"consumer\": \"%s\"}}".formatted(consumer);
         return deployment
                 .operator()
-                .post("/replays", Map.of("Content-Type", "application/json"), request)
+                .post("/replays/preview", Map.of("Content-Type", "application/json"), request)
                 .at("/warning");
     }
 }

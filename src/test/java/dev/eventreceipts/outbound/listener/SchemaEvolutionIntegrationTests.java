@@ -222,7 +222,7 @@ class SchemaEvolutionIntegrationTests {
         replace(newer(), WithAlias.class);
 
         eventually(() ->
-                assertThat(listEventIds(older(), "/outbox?outcome=failed")).containsExactly("failed-v2"));
+                assertThat(listEventIds(older(), "/messages?outcome=failed")).containsExactly("failed-v2"));
         assertThat(send(newer(), "v2-after-rollback", VERSION_2)).isEqualTo(UNKNOWN_VERSION);
         assertThat(send(newer(), "early-v2", VERSION_2)).isEqualTo(DUPLICATE);
 

@@ -202,7 +202,7 @@ class SeveralMethodsTests {
     }
 
     static class OtherCount extends First {
-        @WebhookListener(id = "stock", type = "stock.counted", versions = "2", key = "sku", by = "quantity")
+        @WebhookListener(id = "stock", type = "stock.counted", versions = "2", key = "sku", orderBy = "quantity")
         void on(CountedV2 counted) {}
     }
 
@@ -245,7 +245,7 @@ class SeveralMethodsTests {
             OtherProducer  | but differ in from
             NoKey          | but differ in key
             OtherOrder     | but differ in order
-            OtherCount     | but differ in by
+            OtherCount     | but differ in orderBy
             OtherTimeout   | but differ in timeout
             OtherConcurrency | but differ in concurrency
             OtherExceptions | but differ in noRetryFor

@@ -138,7 +138,20 @@ class StripeBindingTests {
         JsonNode named = version == null ? JsonValues.parse("1") : body.get("api_version");
         var event = new ValidEvent("evt_1", "urn:a", "a", null, null, null, null, Map.of(), null, body, named, null);
         var receipt = new ImmutableReceipt(
-                UUID.randomUUID(), "fulfil", "urn:a", "evt_1", "stripe", 0, version, 1, body, Instant.EPOCH, false, 1);
+                UUID.randomUUID(),
+                "fulfil",
+                "urn:a",
+                "evt_1",
+                "a",
+                null,
+                "stripe",
+                0,
+                version,
+                1,
+                body,
+                Instant.EPOCH,
+                false,
+                1);
         find(bean).prepare(List.of(new Handler.Input(receipt, event))).run();
     }
 

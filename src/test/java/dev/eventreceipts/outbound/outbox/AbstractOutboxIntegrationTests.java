@@ -233,7 +233,7 @@ abstract class AbstractOutboxIntegrationTests {
     Response awaitOutcome(String message, String outcome) {
         return await().atMost(Duration.ofSeconds(30))
                 .until(
-                        () -> receiver.get("/outbox/" + message),
+                        () -> receiver.get("/messages/" + message),
                         response -> response.at("/outcome").equals(outcome));
     }
 
@@ -291,7 +291,7 @@ abstract class AbstractOutboxIntegrationTests {
 
     Response decide(String message, String decision) {
         return receiver.post(
-                "/outbox/" + message + "/" + decision,
+                "/messages/" + message + "/" + decision,
                 Map.of("Content-Type", "application/json"),
                 "{\"reason\":\"test\"}");
     }

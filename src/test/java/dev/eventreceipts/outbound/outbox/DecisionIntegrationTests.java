@@ -17,6 +17,8 @@ import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** How operators find messages, and retry, resend, confirm or dismiss them. */
 @Tag("core")
@@ -42,7 +44,7 @@ class DecisionIntegrationTests {
                             .limit(2000)
                             .toList());
             Response response = receiver.post(
-                    "/outbox/retry?target=crowd&outcome=failed",
+                    "/messages/retry?target=crowd&outcome=failed",
                     Map.of("Content-Type", "application/json"),
                     "{\"reason\":\"test\"}");
             assertThat(response.status()).isEqualTo(202);
@@ -61,7 +63,7 @@ class DecisionIntegrationTests {
             assertThat(decide(message, "retry").at("/detail")).contains("use resend");
             assertThat(decide(message, "resend").at("/detail")).contains("new Idempotency-Key", "processAgain");
 
-            assertThat(resend("/outbox/" + message + "/resend").status()).isEqualTo(200);
+            assertThat(resend("/messages/" + message + "/resend").status()).isEqualTo(200);
             awaitOutcome(message, "delivered");
             HtmlPage warning = press(open("/console/receipts/" + message), "Resend to billing@1…");
             assertThat(warning.asNormalizedText()).contains("will process them once more");
@@ -74,7 +76,7 @@ class DecisionIntegrationTests {
                     .toList();
             assertThat(keys.get(2)).as("the retry of a resend").isEqualTo(keys.get(1));
             assertThat(List.of(keys.get(0), keys.get(1), keys.get(3))).doesNotHaveDuplicates();
-            assertThat(receiver.get("/audit?target=/outbox/" + message).at("/items/0/action"))
+            assertThat(receiver.get("/audit?target=/messages/" + message).at("/items/0/action"))
                     .isEqualTo("outbox-resend");
         }
 
@@ -88,15 +90,29 @@ class DecisionIntegrationTests {
             messages.forEach(message -> awaitOutcome(message, "delivered"));
             jdbc.update(
                     "update event_receipts_event set data = null, data_removed = true where event_id = ?", ids.get(2));
-            assertThat(resend("/outbox/" + messages.get(2) + "/resend").at("/detail"))
+            assertThat(resend("/messages/" + messages.get(2) + "/resend").at("/detail"))
                     .contains("has removed");
-            assertThat(resend("/outbox/" + uncertain + "/resend").status()).isEqualTo(409);
+            assertThat(resend("/messages/" + uncertain + "/resend").status()).isEqualTo(409);
 
-            assertThat(resend("/outbox/resend?target=mail").text()).isEqualTo("{\"changed\":2,\"withoutData\":1}");
+            assertThat(resend("/messages/resend?target=mail").text()).isEqualTo("{\"changed\":2,\"withoutData\":1}");
             messages.forEach(message -> awaitOutcome(message, "delivered"));
 
             assertThat(ids).map(id -> REQUESTS.get(id).size()).containsExactly(2, 2, 1);
             assertThat(readEvent(messages.get(0))).contains("resent it to mail", "“test”");
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"retry?", "resend?", "confirm?outcome=uncertain&", "dismiss?outcome=failed&"})
+        void bulkDecisionRejectsAMistypedName(String decision) {
+            for (String name : List.of("consumer", "target")) {
+                Response response = resend("/messages/" + decision + name + "=biling");
+
+                assertThat(response.line()).isEqualTo("400  invalid-parameter");
+                assertThat(response.at("/detail")).startsWith("There is no " + name);
+            }
+            assertThat(resend("/messages/" + decision + "target=billing&source=urn:none&id=none")
+                            .at("/changed"))
+                    .isEqualTo("0");
         }
 
         @Test
@@ -112,25 +128,25 @@ class DecisionIntegrationTests {
                         i == 1 ? "uncertain" : "failed",
                         UUID.fromString(messages.get(i)));
             }
-            String query = "/outbox?limit=2&target=" + target;
+            String query = "/messages?limit=2&target=" + target;
             Response first = receiver.get(query);
             Response second = receiver.get(query + "&cursor=" + first.at("/next"));
             assertThat(List.of(first.at("/items/0/id"), first.at("/items/1/id"), second.at("/items/0/id")))
                     .isEqualTo(messages);
-            assertThat(second.body().path("next").isNull()).isTrue();
+            assertThat(second.body().path("next").isMissingNode()).isTrue();
 
             jdbc.update(
                     "insert into event_receipts_outbox (receipt, consumer, target, state) select cast(lpad(cast(n as varchar), 32, '0') as uuid), 'other@1', ?, 'failed' from generate_series(1, 500) as s (n)",
                     target);
             String filter = "?outcome=failed&target=%s&consumer=%s".formatted(target, first.at("/items/0/consumer"));
-            Response page = receiver.get("/outbox" + filter);
+            Response page = receiver.get("/messages" + filter);
             while (page.body().path("items").isEmpty()) {
                 assertThat(page.at("/next")).isNotEmpty();
-                page = receiver.get("/outbox" + filter + "&cursor=" + page.at("/next"));
+                page = receiver.get("/messages" + filter + "&cursor=" + page.at("/next"));
             }
             assertThat(page.at("/items/0/id")).isEqualTo(messages.get(0));
             receiver.post(
-                    "/outbox/dismiss" + filter, Map.of("Content-Type", "application/json"), "{\"reason\":\"test\"}");
+                    "/messages/dismiss" + filter, Map.of("Content-Type", "application/json"), "{\"reason\":\"test\"}");
             await().untilAsserted(() ->
                     assertThat(count(target, "state = 'dismissed'")).isEqualTo(2));
             jdbc.update("delete from event_receipts_outbox where target = ?", target);
@@ -141,21 +157,21 @@ class DecisionIntegrationTests {
             String id = Receiver.newId();
             String message = deliver(id, "mail", "500-200");
             awaitOutcome(message, "uncertain");
-            assertThat(receiver.get("/outbox?outcome=uncertain&target=mail").text())
+            assertThat(receiver.get("/messages?outcome=uncertain&target=mail").text())
                     .contains(message);
 
             Map<String, String> json = Map.of("Content-Type", "application/json");
-            assertThat(receiver.post("/outbox/" + message + "/retry", json, "{}")
+            assertThat(receiver.post("/messages/" + message + "/retry", json, "{}")
                             .status())
                     .isEqualTo(400);
-            assertThat(receiver.post("/outbox/" + message + "/retry", json, "{\"reason\":\"not sent\"}")
+            assertThat(receiver.post("/messages/" + message + "/retry", json, "{\"reason\":\"not sent\"}")
                             .status())
                     .isEqualTo(200);
             awaitOutcome(message, "delivered");
-            assertThat(receiver.post("/outbox/" + message + "/dismiss", json, "{\"reason\":\"x\"}")
+            assertThat(receiver.post("/messages/" + message + "/dismiss", json, "{\"reason\":\"x\"}")
                             .reason())
                     .isEqualTo("message-not-in-state");
-            assertThat(receiver.get("/audit?target=/outbox/" + message).at("/items/0/reason"))
+            assertThat(receiver.get("/audit?target=/messages/" + message).at("/items/0/reason"))
                     .isEqualTo("not sent");
         }
 
@@ -178,11 +194,11 @@ class DecisionIntegrationTests {
             awaitOutcome(first, "failed");
             awaitOutcome(second, "failed");
             Response decided = receiver.post(
-                    "/outbox/dismiss?outcome=failed&target=billing",
+                    "/messages/dismiss?outcome=failed&target=billing",
                     Map.of("Content-Type", "application/json"),
                     "{\"reason\":\"wrong path\"}");
             assertThat(Integer.parseInt(decided.at("/changed"))).isGreaterThanOrEqualTo(2);
-            assertThat(receiver.get("/outbox/" + second).at("/outcome")).isEqualTo("dismissed");
+            assertThat(receiver.get("/messages/" + second).at("/outcome")).isEqualTo("dismissed");
         }
     }
 }

@@ -46,7 +46,7 @@ class HandlerIntegrationTests {
                     .at("/id");
             jdbc.update("delete from invoice where event = ?", id);
 
-            resend("/outbox/" + message + "/resend");
+            resend("/messages/" + message + "/resend");
 
             awaitOutcome(message, "delivered");
             assertThat(jdbc.queryForList("select 1 from invoice where event = ?", id))
@@ -68,7 +68,10 @@ class HandlerIntegrationTests {
             });
 
             String lost = "called, no result: the receiver was stopped";
-            assertThat(receiver.get("/outbox/" + message).body().path("history").findValuesAsString("result"))
+            assertThat(receiver.get("/messages/" + message)
+                            .body()
+                            .path("history")
+                            .findValuesAsString("result"))
                     .containsExactly(lost, lost, "committed");
             assertThat(receiver.get("/target-failures").text()).contains(lost);
             await().untilAsserted(() -> assertThat(log).containsPattern("Attempt 5 .*" + id + ".* has no result"));
@@ -124,7 +127,7 @@ class HandlerIntegrationTests {
             String message = deliver(held, "hasty", "held");
 
             await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(receiver.get("/outbox/" + message)
+                    .untilAsserted(() -> assertThat(receiver.get("/messages/" + message)
                                     .body()
                                     .path("history")
                                     .findValuesAsString("answer"))

@@ -245,12 +245,12 @@ class OrderIntegrationTests {
             Response response = post(event);
 
             assertThat(response.status()).as(response.text()).isEqualTo(201);
-            messages.put(key + name, "/outbox/" + response.at("/receipts/0/id"));
+            messages.put(key + name, "/messages/" + response.at("/receipts/0/id"));
         }
 
         /** Reads the table, because the API does not tell whether a message waits behind its key. */
         private void awaitState(String name, String state) {
-            UUID id = UUID.fromString(messages.get(key + name).substring("/outbox/".length()));
+            UUID id = UUID.fromString(messages.get(key + name).substring("/messages/".length()));
             String select = "select state from event_receipts_outbox where receipt = ?";
             await().atMost(TIMEOUT)
                     .untilAsserted(
@@ -465,7 +465,7 @@ class OrderIntegrationTests {
             expect("head").answer(422);
             awaitState("head", "failed");
             assertThatOnlyOtherKeysGoOn("strict");
-            List<UUID> head = List.of(UUID.fromString(messages.get(key + "head").substring("/outbox/".length())));
+            List<UUID> head = List.of(UUID.fromString(messages.get(key + "head").substring("/messages/".length())));
             MessageRetention retention = running.bean(MessageRetention.class);
 
             running.bean(Database.class).runInWriteTransaction(() -> {
@@ -541,7 +541,7 @@ class OrderIntegrationTests {
 
             Response replayed = receiver.post(rejection + "/replay", JSON, "{}");
 
-            messages.put(key + "future", "/outbox/" + replayed.at("/receipts/0/id"));
+            messages.put(key + "future", "/messages/" + replayed.at("/receipts/0/id"));
             awaitState("future", "superseded");
         }
 

@@ -53,7 +53,7 @@ class OutboxConsoleIntegrationTests {
             assertThat(open(page).querySelectorAll(".timeline .rejected")).hasSize(1);
 
             receiver.post(
-                    "/outbox/retry?target=billing&outcome=failed&id=" + id,
+                    "/messages/retry?target=billing&outcome=failed&id=" + id,
                     Map.of("Content-Type", "application/json"),
                     "{\"reason\":\"test\"}");
             awaitOutcome(message, "delivered");
@@ -139,13 +139,13 @@ class OutboxConsoleIntegrationTests {
                             assertThat(button.getTextContent()).startsWithIgnoringCase(button.getValueAttribute()))
                     .anyMatch(button -> button.getTextContent().startsWith(label));
             assertThat(decide(message, wrongVerb).at("/detail")).contains(advice);
-            assertThat(resend("/outbox/" + wrongVerb + "?target=mail&outcome=" + state)
+            assertThat(resend("/messages/" + wrongVerb + "?target=mail&outcome=" + state)
                             .at("/detail"))
                     .contains(advice);
 
-            assertThat(resend("/outbox/" + message + "/" + verb).status()).isEqualTo(200);
+            assertThat(resend("/messages/" + message + "/" + verb).status()).isEqualTo(200);
 
-            assertThat(receiver.get("/audit?target=/outbox/" + message).at("/items/0/action"))
+            assertThat(receiver.get("/audit?target=/messages/" + message).at("/items/0/action"))
                     .isEqualTo("outbox-" + verb);
             assertThat(open("/console/activity?limit=1").asNormalizedText()).contains(pastTense + " an event");
             assertThat(readEvent(message)).contains("anonymous " + pastTense);

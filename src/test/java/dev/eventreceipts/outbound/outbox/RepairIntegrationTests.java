@@ -49,7 +49,7 @@ class RepairIntegrationTests {
         void newestErrorIsShownWithoutItsMiddleAndEqualAttemptsAreFolded() throws IOException {
             String message = deliverUntil("failed", "billing", "400-wordy");
             for (int i = 0; i < 3; i++) {
-                retry("/outbox/" + message + "/retry");
+                retry("/messages/" + message + "/retry");
                 awaitOutcome(message, "failed");
             }
 
@@ -64,7 +64,10 @@ class RepairIntegrationTests {
                     .satisfiesExactly(
                             first -> assertThat(first).contains("1 attempt failed in billing@1: status 400"),
                             others -> assertThat(others).contains("3 attempts failed in billing@1: status 422"));
-            assertThat(receiver.get("/outbox/" + message).body().path("history").findValuesAsString("answer"))
+            assertThat(receiver.get("/messages/" + message)
+                            .body()
+                            .path("history")
+                            .findValuesAsString("answer"))
                     .map(String::length)
                     .containsExactly(4_096, 200, 200, 0);
         }
@@ -73,7 +76,7 @@ class RepairIntegrationTests {
         void onlyTheLastTenAttemptsAreStored() throws IOException {
             String message = deliverUntil("failed", "billing", "422");
             for (int i = 0; i < 10; i++) {
-                retry("/outbox/" + message + "/retry");
+                retry("/messages/" + message + "/retry");
                 awaitOutcome(message, "failed");
             }
 
@@ -108,15 +111,15 @@ class RepairIntegrationTests {
         @Test
         void retryOfAnEventThatMayHaveArrivedNeedsAReasonEvenAfterItWasDismissed() throws IOException {
             String message = deliverUntil("uncertain", "mail", "500-200");
-            String path = "/outbox/" + message + "/retry";
+            String path = "/messages/" + message + "/retry";
 
             assertThat(retry(path).at("/detail")).contains("reason is required", "process it twice");
-            assertThat(retry("/outbox/retry?outcome=uncertain").status()).isEqualTo(400);
+            assertThat(retry("/messages/retry?outcome=uncertain").status()).isEqualTo(400);
             assertThat(readEvent(message)).contains("process it twice", "Confirm");
 
             decide(message, "dismiss");
             assertThat(retry(path).status()).isEqualTo(400);
-            assertThat(retry("/outbox/retry?outcome=dismissed").status()).isEqualTo(400);
+            assertThat(retry("/messages/retry?outcome=dismissed").status()).isEqualTo(400);
             assertThat(submit(open("/console/receipts/" + message), "Retry")).contains("“repaired”");
             awaitOutcome(message, "delivered");
         }
@@ -168,7 +171,7 @@ class RepairIntegrationTests {
         void causeShowsItsNewestError() throws IOException {
             String first = deliverUntil("failed", "billing", "wordy");
             deliverUntil("failed", "billing", "wordy");
-            retry("/outbox/" + first + "/retry");
+            retry("/messages/" + first + "/retry");
             String newest = awaitOutcome(first, "failed").at("/event/id");
 
             assertThat(open("/console/consumer?id=billing@1")
@@ -183,10 +186,10 @@ class RepairIntegrationTests {
             String message = deliverUntil("failed", "mail", "422-200");
             leaveBehind(message, "consumer = 'crowd@1', target = 'crowd', state = 'sending', due_at = changed_at");
 
-            assertThat(retry("/outbox/retry?consumer=crowd@1").at("/changed")).isEqualTo("0");
+            assertThat(retry("/messages/retry?consumer=crowd@1").at("/changed")).isEqualTo("0");
 
             assertThat(decide(message, "dismiss").status()).isEqualTo(200);
-            assertThat(retry("/outbox/" + message + "/retry").at("/detail")).contains("reason is required");
+            assertThat(retry("/messages/" + message + "/retry").at("/detail")).contains("reason is required");
             removeMessages("crowd");
         }
 
@@ -221,12 +224,12 @@ class RepairIntegrationTests {
                             receiver.get("/receipts/" + message).at("/outcome"),
                             receiver.get("/receipts?id=" + id + "&outcome=" + outcome)
                                     .at("/items/0/outcome"),
-                            receiver.get("/outbox/" + message).at("/outcome"),
-                            receiver.get("/outbox?consumer=billing@1&outcome=" + outcome)
+                            receiver.get("/messages/" + message).at("/outcome"),
+                            receiver.get("/messages?consumer=billing@1&outcome=" + outcome)
                                     .at("/items/0/outcome")))
                     .containsOnly(outcome);
             String other = outcome.equals("pending") ? "retrying" : "pending";
-            assertThat(receiver.get("/outbox?consumer=billing@1&outcome=" + other)
+            assertThat(receiver.get("/messages?consumer=billing@1&outcome=" + other)
                             .text())
                     .doesNotContain(message);
             assertThat(open("/console/receipts/" + message)

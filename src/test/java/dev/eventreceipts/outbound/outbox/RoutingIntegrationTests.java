@@ -71,7 +71,7 @@ class RoutingIntegrationTests {
             await().untilAsserted(() -> assertThat(log).contains("Events of gone@1 cannot be delivered"));
             assertThat(decide(message, "retry").at("/detail")).contains("gone@1 has no target");
             Response retried = receiver.post(
-                    "/outbox/retry?target=gone&outcome=pending",
+                    "/messages/retry?target=gone&outcome=pending",
                     Map.of("Content-Type", "application/json"),
                     "{\"reason\":\"test\"}");
             assertThat(retried.at("/changed")).isEqualTo("0");
@@ -102,7 +102,7 @@ class RoutingIntegrationTests {
                     "delete from event_receipts_outbox where receipt = ?",
                     UUID.fromString(message)); // as if there was no target
 
-            assertThat(receiver.get("/outbox/" + message).status()).isEqualTo(404);
+            assertThat(receiver.get("/messages/" + message).status()).isEqualTo(404);
             replay(start);
             replay(start);
             awaitOutcome(message, "delivered");
@@ -116,7 +116,7 @@ class RoutingIntegrationTests {
                     awaitOutcome(deliver(id, "billing", "200"), "delivered").at("/id");
             leaveBehind(message, "target = 'former'");
 
-            resend("/outbox/resend?target=former");
+            resend("/messages/resend?target=former");
 
             assertThat(awaitOutcome(message, "delivered").at("/target")).isEqualTo("billing");
             assertThat(REQUESTS.get(id)).hasSize(2);
@@ -132,7 +132,7 @@ class RoutingIntegrationTests {
 
             replay(start);
 
-            assertThat(receiver.get("/outbox/" + message).at("/target")).isEqualTo("renamed");
+            assertThat(receiver.get("/messages/" + message).at("/target")).isEqualTo("renamed");
             leaveBehind(message, "state = 'confirmed'");
         }
     }

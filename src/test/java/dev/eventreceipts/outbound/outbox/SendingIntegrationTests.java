@@ -427,7 +427,7 @@ class SendingIntegrationTests {
             release(dismissed);
             release(uncertain);
             awaitOutcome(first, "delivered");
-            assertThat(receiver.get("/outbox/" + second).at("/outcome")).isEqualTo("dismissed");
+            assertThat(receiver.get("/messages/" + second).at("/outcome")).isEqualTo("dismissed");
         }
     }
 }

@@ -179,7 +179,7 @@ class TargetConnectionIntegrationTests {
         String id = client.post("/events", headers, Receiver.data(1, "paid")).at("/receipts/0/id");
         return await().atMost(Duration.ofSeconds(30))
                 .until(
-                        () -> client.get("/outbox/" + id),
+                        () -> client.get("/messages/" + id),
                         message -> !message.at("/outcome").equals("pending"));
     }
 

@@ -171,8 +171,7 @@ class LockIntegrationTests {
         UUID job;
         try (Connection other = holdLock("lock table event_receipts_audit_entry");
                 Statement statement = other.createStatement()) {
-            job = running.bean(ErasureService.class)
-                    .start(new Erasure.Scope("nobody", null, null, null), "ada", "asked");
+            job = running.bean(ErasureService.class).start(Erasure.Scope.bySubject("nobody"), "ada", "asked");
             awaitLockTimeoutOn("event_receipts_audit_entry");
             statement.execute("set deadlock_timeout = '1min'"); // The step must be the one that gives up.
             statement.execute("select from event_receipts_job for update");

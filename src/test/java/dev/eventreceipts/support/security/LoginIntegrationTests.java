@@ -93,7 +93,7 @@ class LoginIntegrationTests {
     }
 
     private static Response preview(Receiver receiver) {
-        return receiver.post("/replays", JSON, "{\"preview\":true,\"rejections\":{}}");
+        return receiver.post("/replays/preview", JSON, "{\"rejections\":{}}");
     }
 
     @Test
@@ -235,7 +235,9 @@ class LoginIntegrationTests {
             assertThat(management.get("/actuator/prometheus").status()).isEqualTo(401);
             assertThat(management.as(basic("eve")).get("/actuator/prometheus").text())
                     .contains("event_receipts_");
-            assertThat(management.as(basic("ada")).get("/receipts").status()).isEqualTo(404);
+            assertThat(RawHttp.status(RawHttp.exchange(
+                            port, "GET /receipts HTTP/1.0\r\nAuthorization: " + basic("ada") + "\r\n\r\n")))
+                    .isEqualTo(404);
             assertThat(running.client()
                             .as(basic("eve"))
                             .get("/actuator/prometheus")

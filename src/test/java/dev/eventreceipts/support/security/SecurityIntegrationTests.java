@@ -46,7 +46,7 @@ import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandl
 /** Who may deliver, read and act. */
 class SecurityIntegrationTests {
 
-    private static final String PREVIEW = "{\"preview\":true,\"rejections\":{}}";
+    private static final String PREVIEW = "{\"rejections\":{}}";
 
     private static final String OLD_SECRET = "whsec_sjumX3w995WBHLBh2qfdGkgal9UnW2iw";
     private static final String NEW_SECRET = "whsec_0SLKqzAPpnYQthqA/bgZwDEm50WzaYxU";
@@ -322,13 +322,13 @@ class SecurityIntegrationTests {
         void roleDecidesWhetherAnOperatorMayMakeChanges() {
             assertThat(bob.get("/receipts").status()).isEqualTo(200);
             assertThat(post(bob, "/contracts/check", "id: x").line()).isEqualTo("400  invalid-contract");
-            Response rejected = post(bob, "/replays", PREVIEW);
+            Response rejected = post(bob, "/replays/preview", PREVIEW);
             assertThat(rejected.line()).isEqualTo("403  forbidden");
-            assertThat(rejected.at("/instance")).isEqualTo("/replays");
-            assertThat(post(ada, "/replays", PREVIEW).status()).isEqualTo(200);
-            String erasure = "{\"preview\":true,\"subject\":\"a\"}";
-            assertThat(post(bob, "/erasures", erasure).status()).isEqualTo(403);
-            assertThat(post(ada, "/erasures", erasure).status()).isEqualTo(200);
+            assertThat(rejected.at("/instance")).isEqualTo("/replays/preview");
+            assertThat(post(ada, "/replays/preview", PREVIEW).status()).isEqualTo(200);
+            String erasure = "{\"subject\":\"a\"}";
+            assertThat(post(bob, "/erasures/preview", erasure).status()).isEqualTo(403);
+            assertThat(post(ada, "/erasures/preview", erasure).status()).isEqualTo(200);
         }
 
         @Test
@@ -344,7 +344,8 @@ class SecurityIntegrationTests {
         @ParameterizedTest
         @CsvSource({"Origin, http://evil.example", "Origin, null", "Sec-Fetch-Site, same-site"})
         void pagesOfOtherSitesCannotAct(String header, String value) {
-            assertThat(post(ada, "/replays", PREVIEW, header, value).line()).isEqualTo("403  forbidden");
+            assertThat(post(ada, "/replays/preview", PREVIEW, header, value).line())
+                    .isEqualTo("403  forbidden");
         }
 
         private static Response getAsEve(String address, String password) {
@@ -384,7 +385,7 @@ class SecurityIntegrationTests {
                     login = (HtmlPage) login(login, "guess-" + i);
                 }
                 Receiver nobody = stranger.as(basic("nobody", "guess"));
-                assertThat(post(nobody, "/replays", PREVIEW, "X-Forwarded-For", "192.0.2.3")
+                assertThat(post(nobody, "/replays/preview", PREVIEW, "X-Forwarded-For", "192.0.2.3")
                                 .status())
                         .isEqualTo(401);
 
@@ -392,7 +393,7 @@ class SecurityIntegrationTests {
 
                 assertThat(response.getStatusCode()).isEqualTo(429);
                 assertThat(response.getResponseHeaderValue("Retry-After")).isNotNull();
-                assertThat(post(nobody, "/replays", PREVIEW, "X-Forwarded-For", "192.0.2.3")
+                assertThat(post(nobody, "/replays/preview", PREVIEW, "X-Forwarded-For", "192.0.2.3")
                                 .status())
                         .isEqualTo(429);
             }
@@ -496,8 +497,8 @@ class SecurityIntegrationTests {
         void everybodyOnThisMachineMayDoEverything() {
             Receiver receiver = new Receiver(port);
             assertThat(receiver.get("/receipts").status()).isEqualTo(200);
-            assertThat(post(receiver, "/replays", PREVIEW).status()).isEqualTo(200);
-            assertThat(post(receiver, "/replays", PREVIEW, "Origin", "http://127.0.0.1:" + port)
+            assertThat(post(receiver, "/replays/preview", PREVIEW).status()).isEqualTo(200);
+            assertThat(post(receiver, "/replays/preview", PREVIEW, "Origin", "http://127.0.0.1:" + port)
                             .status())
                     .isEqualTo(200);
         }

@@ -58,6 +58,9 @@ class ApiIntegrationTests {
                         .validate(description))
                 .isEmpty();
         assertThat(description.at("/servers/0/url").stringValue()).endsWith(":" + port + "/api");
+        assertThat(description.findValuesAsString("operationId"))
+                .doesNotHaveDuplicates()
+                .noneMatch(id -> id.contains("_"));
         requestMappingHandlerMapping.getHandlerMethods().forEach((mapping, handler) -> {
             if (isForPrograms(handler)) {
                 for (String path : mapping.getPatternValues()) {
@@ -87,13 +90,7 @@ class ApiIntegrationTests {
     void descriptionEqualsTheCommittedOne() throws IOException {
         ObjectNode description = (ObjectNode) get("/api/openapi.json").body();
         description.remove("servers");
-        // One method serves all webhooks, and springdoc numbers its operations in no fixed order.
-        description
-                .findParents("operationId")
-                .forEach(operation -> ((ObjectNode) operation)
-                        .put(
-                                "operationId",
-                                operation.path("operationId").asString().replaceFirst("_\\d+$", "")));
+
         description.withObjectProperty("info").put("version", "1");
         String actual = JsonMapper.builder()
                         .enable(JsonNodeFeature.WRITE_PROPERTIES_SORTED)
@@ -143,7 +140,7 @@ class ApiIntegrationTests {
                         "application/cloudevents+json", "application/cloudevents-batch+json", "application/json");
         assertThat(delivery.path("responses").propertyNames())
                 .contains("200", "201", "207", "400", "401", "403", "409", "413", "415", "422", "429", "503");
-        assertThat(delivery.at("/responses/409/content").propertyNames()).containsExactly("application/problem+json");
+        assertThat(delivery.at("/responses/409/$ref").stringValue()).endsWith("/Problem");
     }
 
     @Test
@@ -153,10 +150,14 @@ class ApiIntegrationTests {
         assertThat(description.path("paths").propertyNames()).startsWith("/events", "/receipts");
         assertThat(description.at("/paths/~1events/post/tags")).containsExactly(description.at("/tags/0/name"));
         assertThat(description.at("/paths/~1receipts/get/tags")).containsExactly(description.at("/tags/1/name"));
-        description
-                .path("paths")
-                .forEach(path -> assertThat(path)
-                        .allMatch(operation -> operation.path("tags").size() == 1));
+        assertThat(description.findParents("operationId"))
+                .allMatch(operation -> operation.path("tags").size() == 1);
+    }
+
+    @Test
+    void offsetOfATimeNeedsNoColon() {
+        assertThat(get("/api/receipts?from=2026-01-15T10:00:00.000000%2B0000").status())
+                .isEqualTo(200);
     }
 
     @Test

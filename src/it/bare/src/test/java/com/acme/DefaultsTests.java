@@ -64,7 +64,7 @@ class DefaultsTests {
         "/event-receipts/receipts, 200",
         "/event-receipts/consumers, 200",
         "/event-receipts/incidents, 200",
-        "/event-receipts/outbox, 200",
+        "/event-receipts/messages, 200",
         "/event-receipts/console, 404",
         "/event-receipts/openapi.json, 404",
         "/receipts, 404"

@@ -1,0 +1,203 @@
+# The part of the OpenAPI description that springdoc cannot derive, because the controllers read the raw request, and
+# a problem is a map. ApiDescription adds it to the rest. The integration tests validate their responses against it.
+paths:
+  /events:
+    post:
+      operationId: receive
+      summary: Delivers an event, or a batch of events
+      description: >-
+        Send the event as JSON (structured mode), several events as a JSON array (batched mode), or the data as the body
+        and the attributes as headers (binary mode). 2xx and 4xx are final; after 503 or 429, send the same event again.
+      security: [{ producer: [] }]
+      parameters:
+        - { in: header, name: ce-specversion, schema: { type: string, enum: ["1.0"] } }
+        - { in: header, name: ce-id, schema: { type: string }, example: evt-104 }
+        - { in: header, name: ce-source, schema: { type: string }, example: "urn:checkout:orders" }
+        - { in: header, name: ce-type, schema: { type: string }, example: com.example.order.status.changed }
+        - { in: header, name: ce-subject, schema: { type: string }, example: order-104 }
+      requestBody:
+        required: true
+        content: # Generators use the first media type.
+          application/cloudevents+json:
+            schema: { $ref: "#/components/schemas/CloudEvent" }
+          application/cloudevents-batch+json:
+            schema: { type: array, items: { $ref: "#/components/schemas/CloudEvent" } }
+          application/json:
+            schema: { description: the data of an event in binary mode }
+            example: { schemaVersion: 1, orderId: order-104, status: paid }
+      responses:
+        "200": { $ref: "#/components/responses/Acknowledged" }
+        "201": { $ref: "#/components/responses/Recorded" }
+        "204": { description: "As 200, for a sender that has asked for no body" }
+        "207": { $ref: "#/components/responses/PartlyRejected" }
+        "400": { $ref: "#/components/responses/Problem", description: The event is invalid }
+        "401": { $ref: "#/components/responses/Problem", description: Credentials are missing or wrong }
+        "403": { $ref: "#/components/responses/Problem", description: The producer may not use this source }
+        "409": { $ref: "#/components/responses/Problem", description: Another event has this source and id }
+        "413": { $ref: "#/components/responses/Problem", description: The event is too large }
+        "415": { $ref: "#/components/responses/Problem", description: The media type or encoding is not supported }
+        "422": { $ref: "#/components/responses/Problem", description: No contract accepts the event }
+        "429": { $ref: "#/components/responses/Problem", description: The rate limit is exceeded }
+        "503": { $ref: "#/components/responses/Problem", description: The database is unavailable or overloaded }
+    options:
+      operationId: validate
+      summary: Tells a sender whether it may deliver
+      description: Answers the validation handshake of CloudEvents webhooks.
+      security: []
+      parameters:
+        - { in: header, name: WebHook-Request-Origin, schema: { type: string } }
+      responses:
+        "200":
+          description: The sender may deliver if the response has these headers
+          headers:
+            WebHook-Allowed-Origin: { schema: { type: string } }
+            WebHook-Allowed-Rate: { schema: { type: string } }
+  /webhooks/{producer}:
+    parameters:
+      - { in: path, name: producer, required: true, schema: { type: string } }
+    post:
+      operationId: receiveWebhook
+      summary: Receives a webhook of a provider, or answers its verification request
+      security: [{ producer: [] }, {}]
+      requestBody: { $ref: "#/components/requestBodies/Webhook" }
+      responses:
+        2XX: { $ref: "#/components/responses/Webhook" }
+    get:
+      operationId: verifyWebhookUrl
+      summary: Answers the request with which a provider verifies the URL
+      security: []
+      responses:
+        2XX: { $ref: "#/components/responses/Webhook" }
+  /webhooks/{producer}/{tenant}:
+    parameters:
+      - { in: path, name: producer, required: true, schema: { type: string } }
+      - { in: path, name: tenant, required: true, schema: { type: string } }
+    post:
+      operationId: receiveTenantWebhook
+      summary: Receives a webhook of a tenant's provider, or answers its verification request
+      security: [{ producer: [] }, {}]
+      requestBody: { $ref: "#/components/requestBodies/Webhook" }
+      responses:
+        2XX: { $ref: "#/components/responses/Webhook" }
+    get:
+      operationId: verifyTenantWebhookUrl
+      summary: Answers the request with which a tenant's provider verifies the URL
+      security: []
+      responses:
+        2XX: { $ref: "#/components/responses/Webhook" }
+
+components:
+  requestBodies:
+    Webhook:
+      description: The provider's payload. Its media type, and the place of its signature or token, depend on the provider
+      content:
+        application/json: { schema: { description: any JSON } }
+
+  responses:
+    Recorded:
+      description: The first delivery, which is now recorded. The body is omitted if the sender has asked for that
+      headers:
+        Location: { description: the receipt, schema: { type: string } }
+      content:
+        application/json: { schema: { $ref: "#/components/schemas/DeliveryResult" } }
+    Acknowledged:
+      description: A duplicate, a batch without rejections, or a stored rejection with acknowledge-rejected
+      content:
+        application/json: { schema: { $ref: "#/components/schemas/DeliveryResult" } }
+    PartlyRejected:
+      description: A batch whose events have different statuses, and at least one rejection
+      content:
+        application/json: { schema: { $ref: "#/components/schemas/DeliveryResult" } }
+    Webhook:
+      description: >-
+        The webhook is recorded, a duplicate, or rejected and stored. The body is a DeliveryResult, unless the provider
+        expects a particular answer.
+      content:
+        application/json:
+          schema:
+            if: { required: [state] }
+            then: { $ref: "#/components/schemas/DeliveryResult" }
+        "*/*": { schema: { type: string } }
+    Problem:
+      description: An error
+      content:
+        application/problem+json: { schema: { $ref: "#/components/schemas/Problem" } }
+
+  schemas:
+    CloudEvent:
+      type: object
+      description: An event in the JSON format of CloudEvents 1.0. Further members are extension attributes.
+      required: [specversion, id, source, type]
+      additionalProperties: true
+      properties:
+        specversion: { type: string, default: "1.0" }
+        id: { type: string }
+        source: { type: string }
+        type: { type: string }
+        subject: { type: string }
+        time: { type: string, format: date-time }
+        dataschema: { type: string }
+        datacontenttype: { type: string }
+        data: { description: any JSON }
+        data_base64: { type: string, description: "binary data in Base64, instead of data" }
+      examples:
+        - specversion: "1.0"
+          id: evt-104
+          source: "urn:checkout:orders"
+          type: com.example.order.status.changed
+          subject: order-104
+          data: { schemaVersion: 1, orderId: order-104, status: paid }
+
+    # One schema for all successful responses, because a generated method has one return type.
+    DeliveryResult:
+      type: object
+      description: >-
+        What has become of an event, or of the items of a batch. The result of a rejected event also has the members of
+        a problem.
+      properties:
+        state:
+          type: string
+          enum: [effect-recorded, duplicate-or-replay-suppressed, contract-update-required, rejected]
+        effect: { type: boolean, description: whether at least one consumer has recorded the event for the first time }
+        event: { $ref: "#/components/schemas/EventSummary" }
+        receipts: { type: array, items: { $ref: "#/components/schemas/Receipt" } }
+        violations: { type: array, items: { $ref: "#/components/schemas/ViolationView" } }
+        rejection: { type: string, description: the link to the stored rejection }
+        items:
+          type: array
+          description: the results of a batch, in the order of its events
+          items: { $ref: "#/components/schemas/DeliveryResult" }
+        erased: { type: boolean, description: "whether the event was erased, so that nothing of this delivery is stored" }
+        type: { type: string }
+        title: { type: string }
+        status: { type: integer }
+        detail: { type: string }
+        instance: { type: string }
+        reason: { type: string, description: "a stable code, such as missing-id" }
+
+    Problem:
+      type: object
+      description: >-
+        An error (RFC 9457). Programs may rely on type and reason, whereas title and detail are for people. If an event
+        is rejected, the problem also has its state and its violations.
+      required: [title, status]
+      properties:
+        type: { type: string }
+        title: { type: string }
+        status: { type: integer }
+        detail: { type: string }
+        instance: { type: string }
+        reason: { type: string, description: "a stable code, such as missing-id" }
+        state:
+          type: string
+          enum: [effect-recorded, duplicate-or-replay-suppressed, contract-update-required, rejected]
+        effect: { type: boolean, description: whether at least one consumer has recorded the event for the first time }
+        event: { $ref: "#/components/schemas/EventSummary" }
+        receipts: { type: array, items: { $ref: "#/components/schemas/Receipt" } }
+        violations: { type: array, items: { $ref: "#/components/schemas/ViolationView" } }
+        rejection: { type: string, description: the link to the stored rejection }
+        items:
+          type: array
+          description: the results of a batch, in the order of its events
+          items: { $ref: "#/components/schemas/DeliveryResult" }
+        report: { $ref: "#/components/schemas/CompatibilityReport" }
