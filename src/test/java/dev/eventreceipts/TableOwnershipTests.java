@@ -49,8 +49,9 @@ class TableOwnershipTests {
             }
         }
 
-        // The one exception is a Hibernate formula, which reads the state of a receipt's message.
-        assertThat(foreignUses).containsExactly("StoredReceipt.java uses outbox");
+        // The exceptions are single statements that cover a receipt and its message.
+        assertThat(foreignUses)
+                .containsExactlyInAnyOrder("ReceiptTable.java uses outbox", "StoredReceipt.java uses outbox");
     }
 
     /** Each change of a message's state must keep several columns consistent, so all of them are in one place. */

@@ -82,7 +82,7 @@ public class Ledger implements AutoCloseable {
         SqlWriter deliveries = database.deliveries();
         GroupWriter writer = new GroupWriter(
                 deliveries,
-                () -> newRecorder(deliveries),
+                () -> new GroupRecorder(deliveries, clock.instant(), receipts, rejections, traffic),
                 consumers -> publisher.publishEvent(new MessagesRecorded(consumers)));
         this.groupCommit = new GroupCommit(database.dialect().maxWriters(), writer::write, threads::watch);
     }
@@ -108,7 +108,7 @@ public class Ledger implements AutoCloseable {
      * @return the outcome of each event, in their order. It is final once the caller's transaction is committed
      */
     public List<RecordingResult> replay(List<Candidate.Valid> events) {
-        GroupRecorder recorder = newRecorder(database.shared());
+        ReplayRecorder recorder = newReplayRecorder();
         List<RecordingResult> outcomes = recorder.recordReplay(events);
         List<NewMessage> wanted = new ArrayList<>();
         for (int i = 0; i < events.size(); i++) {
@@ -132,7 +132,7 @@ public class Ledger implements AutoCloseable {
      * already in the database.
      */
     public List<RecordingResult> dryRun(List<Candidate.Valid> events) {
-        return newRecorder(database.shared()).dryRun(events);
+        return newReplayRecorder().dryRun(events);
     }
 
     /**
@@ -183,8 +183,8 @@ public class Ledger implements AutoCloseable {
         groupCommit.close();
     }
 
-    private GroupRecorder newRecorder(SqlWriter writer) {
-        return new GroupRecorder(writer, clock.instant(), receipts, rejections, traffic);
+    private ReplayRecorder newReplayRecorder() {
+        return new ReplayRecorder(database.shared(), clock.instant(), receipts, traffic);
     }
 
     /** Omits messages whose data has been removed, because they would fail and block their ordering keys. */

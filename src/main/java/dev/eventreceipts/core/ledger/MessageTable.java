@@ -42,7 +42,7 @@ public interface MessageTable {
 
     /**
      * Converts messages, given in order of arrival, to the rows that are inserted together with their receipts. A row's
-     * key is the id of its receipt.
+     * key is the id of its receipt. The statement in {@code ReceiptTable} names the same columns.
      */
     Rows<?> toRows(List<NewMessage> messages);
 

@@ -27,27 +27,34 @@ record NewReceipt(
         Verdict.Accepted verdict,
         UUID eventKey,
         @Nullable String producer,
+        Instant recordedAt,
         @Nullable TraceContext trace,
         @Nullable NewMessage message) {
 
     /** Matches the characters that PostgreSQL cannot store as text: NUL and lone surrogates. */
     private static final Pattern NOT_STORABLE = Pattern.compile("[\\x00\\p{Cs}]");
 
-    NewReceipt(Candidate.Valid candidate, Verdict.Accepted verdict, UUID eventKey, @Nullable String producer) {
+    NewReceipt(
+            Candidate.Valid candidate,
+            Verdict.Accepted verdict,
+            UUID eventKey,
+            @Nullable String producer,
+            Instant recordedAt) {
         this(
                 candidate.receiptId(verdict),
                 candidate,
                 verdict,
                 eventKey,
                 producer,
+                recordedAt,
                 TraceContext.find(candidate.event(), candidate.delivery()),
                 null);
     }
 
     /** Adds an outbox message if the contract names a target. */
-    NewReceipt withMessage(Instant arrivedAt) {
-        NewMessage added = verdict.deliverTo() == null ? null : new NewMessage(id, verdict, event(), arrivedAt);
-        return new NewReceipt(id, candidate, verdict, eventKey, producer, trace, added);
+    NewReceipt withMessage() {
+        NewMessage added = verdict.deliverTo() == null ? null : new NewMessage(id, verdict, event(), recordedAt);
+        return new NewReceipt(id, candidate, verdict, eventKey, producer, recordedAt, trace, added);
     }
 
     ValidEvent event() {
@@ -64,11 +71,11 @@ record NewReceipt(
         return event().extensions().isEmpty() ? null : JsonMapper.shared().writeValueAsString(event().extensions());
     }
 
-    ReceiptKind kind(Instant recordedAt) {
+    ReceiptKind kind(Instant countedAt) {
         ValidEvent event = candidate.event();
         String name = event.versionName();
         return new ReceiptKind(
-                ReceiptKind.periodOf(recordedAt),
+                ReceiptKind.periodOf(countedAt),
                 ReceiptKind.sourceOf(event),
                 event.type(),
                 verdict.schemaVersion(),
@@ -79,12 +86,8 @@ record NewReceipt(
                 ReceiptKind.shapeOf(event));
     }
 
-    /**
-     * The receipt as the database has it after a successful insert.
-     *
-     * @param hasMessage whether an outbox message was inserted with it
-     */
-    KnownReceipt asRecorded(Instant now, boolean hasMessage) {
+    /** The receipt as the database has it after a successful insert. */
+    KnownReceipt asRecorded() {
         ValidEvent event = candidate.event();
         ReceiptView view = new ReceiptView(
                 id,
@@ -97,9 +100,9 @@ record NewReceipt(
                 verdict.filteredBy(),
                 producer,
                 event.summary(),
-                hasMessage ? EventOutcome.PENDING : EventOutcome.ofReceipt(null, verdict.filteredBy()),
+                message != null ? EventOutcome.PENDING : EventOutcome.ofReceipt(null, verdict.filteredBy()),
                 candidate.arrivedAt(),
-                now,
+                recordedAt,
                 0,
                 null,
                 false);

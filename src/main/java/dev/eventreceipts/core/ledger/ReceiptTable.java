@@ -4,10 +4,9 @@ import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.ledger.Ledger.Recording;
-import dev.eventreceipts.core.ledger.MessageTable.NewMessage;
 import dev.eventreceipts.core.ledger.ResultResolver.DuplicateCount;
+import dev.eventreceipts.core.traffic.RegisteredKind;
 import dev.eventreceipts.support.database.Database;
-import dev.eventreceipts.support.database.DependentRows;
 import dev.eventreceipts.support.database.Dialect;
 import dev.eventreceipts.support.database.Dialect.KeyRange;
 import dev.eventreceipts.support.database.Rows;
@@ -18,14 +17,14 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
@@ -33,6 +32,59 @@ import org.springframework.stereotype.Component;
 /** The SQL that writes and finds receipts and their events. Each statement handles a whole group of deliveries. */
 @Component
 class ReceiptTable {
+
+    /**
+     * Records first deliveries on PostgreSQL. It inserts each receipt whose id is new, and only for those the event and
+     * the outbox message. Being one statement, it needs no transaction around it. Each parameter is an array with one
+     * element for each row, and {@code %s} is the {@linkplain Dialect#durable condition} that makes the commit wait for
+     * the disk.
+     *
+     * <p>The arrays are unnested in the {@code select} list, because in the {@code from} clause PostgreSQL would copy
+     * each first, which costs 11 %. {@code is true} makes it look the ids up in a hash table, whatever number of rows
+     * it has expected. Measured with groups of 32: 8,600 events a second, against 5,100 with separate inserts.
+     */
+    private static final String INSERT = """
+            with new_receipts as (
+                insert into event_receipts_receipt (
+                    id, event, consumer, recorded_at, kind, schema_version, result_version, projection, adaptations,
+                    filtered_by, fingerprint)
+                select
+                    unnest(:r.id::uuid[]), unnest(:r.event::uuid[]), unnest(:r.consumer::varchar[]),
+                    unnest(:r.recorded_at::timestamptz[]), unnest(:r.kind::bigint[]),
+                    unnest(:r.schema_version::bigint[]), unnest(:r.result_version::integer[]),
+                    unnest(:r.projection::varchar[]), unnest(:r.adaptations::varchar[]),
+                    unnest(:r.filtered_by::varchar[]), unnest(:r.fingerprint::bigint[])
+                where (select count(*) from event_receipts_tombstone where id = any(:tombstones)) = 0
+                on conflict do nothing
+                returning id, event),
+            new_events as (
+                insert into event_receipts_event (
+                    id, received_at, arrived_at, source, event_id, type, subject, event_time, dataschema,
+                    datacontenttype, extensions, schema_version, producer, traceparent, tracestate, request,
+                    record_key, data_is_json, data)
+                select * from (select
+                    unnest(:e.id::uuid[]), unnest(:e.received_at::timestamptz[]),
+                    unnest(:e.arrived_at::timestamptz[]), unnest(:e.source::varchar[]),
+                    unnest(:e.event_id::varchar[]), unnest(:e.type::varchar[]), unnest(:e.subject::varchar[]),
+                    unnest(:e.event_time::varchar[]), unnest(:e.dataschema::varchar[]),
+                    unnest(:e.datacontenttype::varchar[]), unnest(:e.extensions::varchar[]),
+                    unnest(:e.schema_version::varchar[]), unnest(:e.producer::varchar[]),
+                    unnest(:e.traceparent::varchar[]), unnest(:e.tracestate::varchar[]),
+                    unnest(:e.request::varchar[]), unnest(:e.record_key::bytea[]),
+                    unnest(:e.data_is_json::boolean[]), unnest(:e.data::bytea[])) as input (id)
+                where (id in (select event from new_receipts)) is true
+                on conflict do nothing),
+            new_messages as (
+                insert into event_receipts_outbox (
+                    receipt, consumer, target, state, ordering_key, order_mode, version, is_counted, place, check_at)
+                select * from (select
+                    unnest(:m.receipt::uuid[]), unnest(:m.consumer::varchar[]), unnest(:m.target::varchar[]),
+                    unnest(:m.state::varchar[]), unnest(:m.ordering_key::uuid[]), unnest(:m.order_mode::varchar[]),
+                    unnest(:m.version::bigint[]), unnest(:m.is_counted::boolean[]), unnest(:m.place::integer[]),
+                    unnest(:m.check_at::timestamptz[])) as input (receipt)
+                where (receipt in (select id from new_receipts)) is true
+                on conflict do nothing)
+            select id from new_receipts where %s""";
 
     /**
      * The columns that {@link #readView} reads from a receipt {@code r} and its event {@code e}, except
@@ -52,11 +104,13 @@ class ReceiptTable {
 
     private final Dialect dialect;
     private final MessageTable messages;
+    private final String insert;
     private final String selectByIds;
 
     ReceiptTable(Database database, MessageTable messages) {
         this.dialect = database.dialect();
         this.messages = messages;
+        this.insert = INSERT.formatted(dialect.durable());
         this.selectByIds =
                 """
                 select %s, r.event, r.fingerprint, r.projection_removed, e.data_removed, e.extensions, %s as message_outcome,
@@ -67,27 +121,57 @@ class ReceiptTable {
 
     /**
      * Inserts each receipt whose id does not exist yet, together with its event and its outbox message. Of several
-     * concurrent deliveries of one event, the primary key lets only one insert, or <em>claim</em>, the receipt.
+     * concurrent deliveries of one event, the primary key lets only one insert the receipt.
      *
-     * @param kind returns the id of a receipt's row in the traffic table
+     * @param kinds the row of each receipt in the traffic table, by receipt id
      * @param tombstoneIds nothing is inserted if any of these tombstones exists
      * @return the ids of the inserted receipts
      */
-    Set<UUID> claim(
+    Set<UUID> insertWithEventsAndMessages(
             SqlWriter writer,
             Collection<NewReceipt> receipts,
-            ToLongFunction<NewReceipt> kind,
-            List<UUID> tombstoneIds,
-            Function<NewReceipt, Instant> recordedAt) {
-        Function<NewReceipt, @Nullable OffsetDateTime> time = row -> SqlValues.timestamp(recordedAt.apply(row));
-        Rows<NewReceipt> receiptRows = withVerdicts(receipts, kind)
-                .unlessAnyIn("event_receipts_tombstone", tombstoneIds)
-                .column("recorded_at", OffsetDateTime.class, time)
+            Map<UUID, RegisteredKind> kinds,
+            List<UUID> tombstoneIds) {
+        Rows<NewReceipt> receiptRows = toReceiptRows(receipts, kinds);
+        Rows<NewReceipt> eventRows = toEventRows(receipts);
+        Rows<?> messageRows = messages.toRows(receipts.stream()
+                .map(NewReceipt::message)
+                .filter(Objects::nonNull)
+                .toList());
+        if (dialect.insertsIntoSeveralTables()) {
+            return Set.copyOf(writer.sql(insert)
+                    .params(receiptRows.asArrays("r."))
+                    .params(eventRows.asArrays("e."))
+                    .params(messageRows.asArrays("m."))
+                    .param("tombstones", SqlValues.ids(tombstoneIds))
+                    .query((row, number) -> row.getObject(1, UUID.class))
+                    .list());
+        }
+        return writer.atomically(
+                () -> { // H2 and Citus do the same with one statement for each table.
+                    Set<UUID> newIds = dialect.insertAndReturnKeys(
+                            writer.jdbc(), receiptRows.unlessAnyIn("event_receipts_tombstone", tombstoneIds));
+                    writer.insertMissing(
+                            eventRows.withKeys(receiptRows.withKeys(newIds).references("event")));
+                    writer.insertMissing(messageRows.withKeys(newIds));
+                    return newIds;
+                });
+    }
+
+    private static Rows<NewReceipt> toReceiptRows(Collection<NewReceipt> receipts, Map<UUID, RegisteredKind> kinds) {
+        return withVerdicts(receipts, kinds)
+                .column("recorded_at", OffsetDateTime.class, row -> SqlValues.timestamp(row.recordedAt()))
                 .column("event", UUID.class, NewReceipt::eventKey)
                 .column("consumer", String.class, receipt -> receipt.verdict().consumer());
+    }
 
-        Rows<NewReceipt> eventRows = new Rows<>(EVENTS, receipts, "id", NewReceipt::eventKey)
-                .column("received_at", OffsetDateTime.class, time)
+    private static Rows<NewReceipt> toEventRows(Collection<NewReceipt> receipts) {
+        return new Rows<>(EVENTS, receipts, "id", NewReceipt::eventKey)
+                .column("received_at", OffsetDateTime.class, row -> SqlValues.timestamp(row.recordedAt()))
+                .column("arrived_at", OffsetDateTime.class, row -> {
+                    Instant arrivedAt = row.candidate().arrivedAt();
+                    return arrivedAt == null ? null : SqlValues.timestamp(arrivedAt);
+                })
                 .column(
                         "data_is_json",
                         Boolean.class,
@@ -117,30 +201,17 @@ class ReceiptTable {
                         "request",
                         String.class,
                         row -> row.candidate().delivery().request())
-                .column("data", byte[].class, row -> row.event().data());
-        if (receipts.stream().anyMatch(row -> row.event().recordKey() != null)) {
-            eventRows.column("record_key", byte[].class, row -> row.event().recordKey());
-        }
-        if (receipts.stream().anyMatch(row -> row.candidate().arrivedAt() != null)) {
-            eventRows.column(
-                    "arrived_at",
-                    OffsetDateTime.class,
-                    row -> SqlValues.timestamp(
-                            Objects.requireNonNullElse(row.candidate().arrivedAt(), recordedAt.apply(row))));
-        }
-        List<NewMessage> newMessages = receipts.stream()
-                .map(NewReceipt::message)
-                .filter(Objects::nonNull)
-                .toList();
-        return writer.claim(
-                receiptRows,
-                List.of(new DependentRows(eventRows, "event"), new DependentRows(messages.toRows(newMessages), "id")));
+                .column("data", byte[].class, row -> row.event().data())
+                .column("record_key", byte[].class, row -> row.event().recordKey());
     }
 
     /** The columns that depend on the contract. {@link #replaceFiltered} relies on their order. */
-    private static Rows<NewReceipt> withVerdicts(Collection<NewReceipt> receipts, ToLongFunction<NewReceipt> kind) {
+    private static Rows<NewReceipt> withVerdicts(Collection<NewReceipt> receipts, Map<UUID, RegisteredKind> kinds) {
         return new Rows<>(RECEIPTS, receipts, "id", NewReceipt::id)
-                .column("kind", Long.class, kind::applyAsLong)
+                .column(
+                        "kind",
+                        Long.class,
+                        row -> Objects.requireNonNull(kinds.get(row.id())).id())
                 .column("schema_version", Long.class, row -> row.verdict().schemaVersion())
                 .column("result_version", Integer.class, row -> row.verdict().resultVersion())
                 .column("projection", String.class, row -> row.verdict().projection())
@@ -164,9 +235,9 @@ class ReceiptTable {
     }
 
     /** Overwrites the receipts that {@link #lockFiltered} has locked with the result of the current contract. */
-    void replaceFiltered(SqlWriter writer, Collection<NewReceipt> receipts, ToLongFunction<NewReceipt> kind) {
+    void replaceFiltered(SqlWriter writer, Collection<NewReceipt> receipts, Map<UUID, RegisteredKind> kinds) {
         writer.update(
-                withVerdicts(receipts, kind),
+                withVerdicts(receipts, kinds),
                 "kind = %s, schema_version = %s, result_version = %s, projection = %s, adaptations = %s, filtered_by = %s,"
                         + " fingerprint = %s, projection_removed = false");
     }
@@ -189,13 +260,19 @@ class ReceiptTable {
                 receipt.eventKey());
     }
 
-    /** Returns those of the tombstones that exist. */
-    Set<UUID> findTombstones(SqlWriter writer, List<UUID> tombstoneIds) {
-        if (tombstoneIds.isEmpty()) {
-            return Set.of();
+    /** Returns those of the candidates for which an erasure has left a tombstone. */
+    <C extends Candidate> List<C> findErased(
+            SqlWriter writer, List<C> candidates, Function<C, List<UUID>> tombstoneIds) {
+        if (candidates.isEmpty()) {
+            return List.of();
         }
+        List<UUID> ids =
+                candidates.stream().map(tombstoneIds).flatMap(List::stream).toList();
         String select = "select id from event_receipts_tombstone where id = any(?)";
-        return Set.copyOf(writer.jdbc().queryForList(select, UUID.class, SqlValues.ids(tombstoneIds)));
+        Set<UUID> found = Set.copyOf(writer.jdbc().queryForList(select, UUID.class, SqlValues.ids(ids)));
+        return candidates.stream()
+                .filter(each -> !found.isEmpty() && !Collections.disjoint(found, tombstoneIds.apply(each)))
+                .toList();
     }
 
     /**
@@ -246,6 +323,12 @@ class ReceiptTable {
                     .query(selectByIds, (row, number) -> read(row), SqlValues.ids(some))
                     .forEach(action);
         }
+    }
+
+    /** Like {@link #forEach}, for the receipts that any consumer has for the source and id of these events. */
+    void forEachOfEvents(SqlWriter writer, List<Candidate.Valid> events, Consumer<KnownReceipt> action) {
+        List<UUID> contentIds = events.stream().map(Candidate.Valid::contentId).toList();
+        forEach(writer, findReceiptIdsOfEvents(writer, contentIds), action);
     }
 
     /** See {@link Ledger#findReceiptIds}. The receipts of one event are adjacent in the primary key. */

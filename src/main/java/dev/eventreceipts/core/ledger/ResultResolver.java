@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,7 @@ final class ResultResolver {
             "This source and id are recorded with other content. A new event needs a new id.");
 
     private final KnownReceipts known;
-    private final Map<UUID, Candidate.Valid> winners;
+    private final Function<UUID, Candidate.@Nullable Valid> firstDeliveries;
 
     /** Null in a replay, whose duplicates are not counted. */
     private final @Nullable Instant deliveredAt;
@@ -50,19 +51,23 @@ final class ResultResolver {
         }
     }
 
-    private ResultResolver(KnownReceipts known, Map<UUID, Candidate.Valid> winners, @Nullable Instant deliveredAt) {
+    private ResultResolver(
+            KnownReceipts known,
+            Function<UUID, Candidate.@Nullable Valid> firstDeliveries,
+            @Nullable Instant deliveredAt) {
         this.known = known;
-        this.winners = winners;
+        this.firstDeliveries = firstDeliveries;
         this.deliveredAt = deliveredAt;
     }
 
-    /** @param winners the candidate that has inserted each new receipt, by receipt id */
-    static ResultResolver forDeliveries(KnownReceipts known, Map<UUID, Candidate.Valid> winners, Instant now) {
-        return new ResultResolver(known, winners, now);
+    /** @param firstDeliveries the candidate that has inserted each new receipt, by receipt id */
+    static ResultResolver forDeliveries(
+            KnownReceipts known, Function<UUID, Candidate.@Nullable Valid> firstDeliveries, Instant now) {
+        return new ResultResolver(known, firstDeliveries, now);
     }
 
-    static ResultResolver forReplay(KnownReceipts known, Map<UUID, Candidate.Valid> winners) {
-        return new ResultResolver(known, winners, null);
+    static ResultResolver forReplay(KnownReceipts known, Function<UUID, Candidate.@Nullable Valid> firstDeliveries) {
+        return new ResultResolver(known, firstDeliveries, null);
     }
 
     RecordingResult decide(Candidate candidate) {
@@ -90,7 +95,7 @@ final class ResultResolver {
         List<RejectionDetails> rejections = new ArrayList<>();
         for (Verdict verdict : event.verdicts()) {
             KnownReceipt receipt = known.find(event.receiptId(verdict));
-            if (receipt != null && hasWon(event, receipt)) {
+            if (receipt != null && isFirstDelivery(event, receipt)) {
                 entries.add(Entry.ofFirstDelivery(receipt.view()));
             } else if (receipt != null && countsAsDuplicate(event, receipt, verdict)) {
                 entries.add(duplicate(event, receipt));
@@ -141,8 +146,8 @@ final class ResultResolver {
     }
 
     @SuppressWarnings("ReferenceEquality") // Of two equal deliveries, only one has inserted the receipt.
-    private boolean hasWon(Candidate.Valid event, KnownReceipt receipt) {
-        return winners.get(receipt.id()) == event;
+    private boolean isFirstDelivery(Candidate.Valid event, KnownReceipt receipt) {
+        return firstDeliveries.apply(receipt.id()) == event;
     }
 
     private List<Entry> duplicateForAllConsumers(Candidate.Valid event) {

@@ -10,15 +10,15 @@
  *       {@link dev.eventreceipts.core.ledger.Ledger#record} and waits.
  *   <li>{@code GroupCommit} hands all deliveries that wait at that moment to one writer thread, as a group.
  *       {@code GroupRecorder.recordDeliveries} performs the next three steps.
- *   <li><b>Claim.</b> A receipt is <em>claimed</em> for each consumer that accepts an event. A receipt's id comes from
- *       source, id and consumer, so the primary key lets exactly one delivery win, on any number of instances.
- *       {@code ReceiptTable.claim} inserts the receipt, the event and the outbox message together. On PostgreSQL it is
- *       one statement, and a group of first deliveries for one consumer needs no other. An event with a tombstone gets
- *       no receipt.
- *   <li><b>Decide.</b> Where the claim has lost, the existing receipt is read. {@code ResultResolver} then gives each
- *       event its outcome: first delivery, duplicate, identity conflict, or rejected by a contract.
- *   <li><b>Store.</b> Duplicates are counted in their receipts, and rejected inputs go to the
- *       {@link dev.eventreceipts.core.rejection.RejectionStore}.
+ *   <li><b>Insert the receipts,</b> one for each consumer that accepts an event. A receipt's id comes from source, id
+ *       and consumer, so the primary key lets exactly one delivery win, on any number of instances.
+ *       {@code ReceiptTable} inserts the receipt, the event and the outbox message together. On PostgreSQL it is one
+ *       statement, and a group of first deliveries for one consumer needs no other. An event with a tombstone gets no
+ *       receipt.
+ *   <li><b>Compare the duplicates.</b> Where a receipt exists already, it is read. {@code ResultResolver} then gives
+ *       each event its outcome: first delivery, duplicate, identity conflict, or rejected by a contract. Duplicates are
+ *       counted in their receipts.
+ *   <li><b>Store the rejections.</b> Rejected inputs go to the {@link dev.eventreceipts.core.rejection.RejectionStore}.
  *   <li>Only now does each request get its {@link dev.eventreceipts.core.ledger.RecordingResult}. The
  *       {@link dev.eventreceipts.support.database.Dialect} has made sure that all commits are on disk.
  * </ol>
@@ -29,7 +29,7 @@
  *
  * <h2>Where a duplicate is decided</h2>
  *
- * <p>The claim decides whether a delivery is the first with its source and id. For a later delivery,
+ * <p>The insert decides whether a delivery is the first with its source and id. For a later delivery,
  * {@code DuplicateRule} compares two hashes with those of the receipt: a match is a duplicate, and anything else that
  * the contract accepts is an identity conflict.
  *
@@ -43,10 +43,11 @@
  *
  * <h2>Later changes</h2>
  *
- * <p>A replay records stored inputs through {@link dev.eventreceipts.core.ledger.Ledger#replay}. If a contract's
- * {@code when} condition skipped an event and now lets it through, the replay adds the values that the consumer reads
- * to the existing receipt. {@link dev.eventreceipts.core.ledger.LedgerRetention} removes what has expired, or what an
- * erasure has found with {@link dev.eventreceipts.core.ledger.LedgerErasure}.
+ * <p>A replay records stored inputs through {@link dev.eventreceipts.core.ledger.Ledger#replay} and
+ * {@code ReplayRecorder}. If a contract's {@code when} condition skipped an event and now lets it through, the replay
+ * adds the values that the consumer reads to the existing receipt.
+ * {@link dev.eventreceipts.core.ledger.LedgerRetention} removes what has expired, or what an erasure has found with
+ * {@link dev.eventreceipts.core.ledger.LedgerErasure}.
  */
 @NullMarked
 package dev.eventreceipts.core.ledger;

@@ -35,20 +35,18 @@ class OutboxMessageTable implements MessageTable {
     }
 
     /**
-     * Builds the rows to insert. The defaults of the omitted columns make an unordered message pending and due now. The
-     * database also supplies the time of arrival, because the clocks of instances differ.
+     * Builds the rows to insert. The defaults of the omitted columns make a message due now. The database also supplies
+     * the time of arrival, because the clocks of instances differ.
      */
     @Override
     public Rows<NewMessage> toRows(List<NewMessage> messages) {
-        Rows<NewMessage> rows = new Rows<>("event_receipts_outbox", messages, "receipt", NewMessage::receipt)
-                .column("consumer", String.class, NewMessage::consumer)
-                .column("target", String.class, NewMessage::target);
-        if (messages.stream().allMatch(message -> message.verdict().key() == null)) {
-            return rows;
-        }
+
         Map<UUID, Integer> positions = new HashMap<>();
         messages.forEach(message -> positions.putIfAbsent(message.receipt(), positions.size()));
-        return rows.column("state", String.class, OutboxMessageTable::initialState)
+        return new Rows<>("event_receipts_outbox", messages, "receipt", NewMessage::receipt)
+                .column("consumer", String.class, NewMessage::consumer)
+                .column("target", String.class, NewMessage::target)
+                .column("state", String.class, OutboxMessageTable::initialState)
                 .column("ordering_key", UUID.class, ifOrdered(OutboxMessageTable::orderingKeyOf))
                 .column(
                         "order_mode",

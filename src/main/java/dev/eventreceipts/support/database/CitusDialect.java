@@ -1,9 +1,6 @@
 package dev.eventreceipts.support.database;
 
 import java.time.Duration;
-import java.util.List;
-import java.util.Set;
-import java.util.UUID;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -43,14 +40,12 @@ final class CitusDialect extends PostgresDialect {
     }
 
     /**
-     * Uses one statement per table. Several inserts in one statement would involve all nodes, so an outage of any node
-     * would stop deliveries.
+     * Returns false. Several inserts in one statement would involve all nodes, so an outage of any node would stop
+     * deliveries.
      */
     @Override
-    public Set<UUID> claim(SqlWriter writer, Rows<?> claims, List<DependentRows> dependents) {
-        String insert = insertSql(claims, ", (select from event_receipts_turn) as one_row") + " returning "
-                + claims.keyColumn();
-        return writer.claimTableByTable(insert, claims, dependents);
+    public boolean insertsIntoSeveralTables() {
+        return false;
     }
 
     /**

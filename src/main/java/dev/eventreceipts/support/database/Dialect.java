@@ -64,8 +64,14 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
     /** The placeholder of a string that goes into a column of the type {@code json}. */
     String jsonPlaceholder();
 
-    /** See {@link SqlWriter#claim}. */
-    Set<UUID> claim(SqlWriter writer, Rows<?> claims, List<DependentRows> dependents);
+    /** An SQL condition that makes the commit of its statement durable. It is always true, or else it fails. */
+    String durable();
+
+    /** Whether one statement may insert into several tables. */
+    boolean insertsIntoSeveralTables();
+
+    /** Inserts the rows whose keys do not exist yet, and returns their keys. Call it in a transaction. */
+    Set<UUID> insertAndReturnKeys(JdbcTemplate jdbc, Rows<?> rows);
 
     /** See {@link SqlWriter#insertMissing(Rows)}. */
     void insertMissing(JdbcTemplate jdbc, Rows<?> rows);

@@ -100,10 +100,22 @@ final class H2Dialect implements Dialect {
         jdbc.queryForList("select id from event_receipts_turn for update");
     }
 
+    /** Needs to do nothing, because {@link #ensureDurability} covers all statements. */
     @Override
-    public Set<UUID> claim(SqlWriter writer, Rows<?> claims, List<DependentRows> dependents) {
-        String insert = "select %s from final table (%s)".formatted(claims.keyColumn(), insertMissingSql(claims));
-        return writer.claimTableByTable(insert, claims, dependents);
+    public String durable() {
+        return "true";
+    }
+
+    @Override
+    public boolean insertsIntoSeveralTables() {
+        return false;
+    }
+
+    @Override
+    public Set<UUID> insertAndReturnKeys(JdbcTemplate jdbc, Rows<?> rows) {
+        String insert = "select %s from final table (%s)".formatted(rows.keyColumn(), insertMissingSql(rows));
+        return Set.copyOf(
+                jdbc.queryForList(insert, UUID.class, rows.insertParameters().toArray()));
     }
 
     /**

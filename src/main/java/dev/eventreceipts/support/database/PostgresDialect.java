@@ -62,8 +62,8 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
         this.isOnLinux = isOnLinux;
     }
 
-    /** A condition that makes the commit of its transaction durable. It is always true, or else it fails. */
-    final String durable() {
+    @Override
+    public final String durable() {
         return "(select " + WAIT_FOR_DISK + " and " + REPORT_WARNINGS + (allowFsyncOff ? "" : " and " + REQUIRE_FSYNC)
                 + ")";
     }
@@ -171,42 +171,18 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
                 + " set_config('jit', 'off', true), " + durable();
     }
 
-    /**
-     * Inserts the rows whose keys are new, and their dependent rows, with a single statement, which needs no
-     * transaction around it:
-     *
-     * <pre>
-     * with claimed as (insert into … on conflict do nothing returning …),
-     *     dependent_1 as (insert into … where id in (select … from claimed) on conflict do nothing)
-     * select id from claimed
-     * </pre>
-     *
-     * Measured with batches of 32 events: 8,600 events a second, against 5,100 with a batch of separate inserts.
-     */
     @Override
-    public Set<UUID> claim(SqlWriter writer, Rows<?> claims, List<DependentRows> dependents) {
-        String references = dependents.stream()
-                .map(DependentRows::referencedBy)
-                .filter(column -> !column.equals(claims.keyColumn()))
-                .map(column -> ", " + column)
-                .collect(Collectors.joining());
-        List<String> inserts = new ArrayList<>();
-        inserts.add("claimed as (%s returning %s%s)".formatted(insertSql(claims, ""), claims.keyColumn(), references));
-        List<Object> parameters = claims.insertParameters();
-        for (DependentRows dependent : dependents) {
-            Rows<?> rows = dependent.rows();
-            if (!rows.isEmpty()) {
-                // "is true" makes PostgreSQL look the keys up in a hash table of the "claimed" rows, whatever number of
-                // rows it expected when it planned the statement.
-                String ifClaimed = "where (%s in (select %s from claimed)) is true"
-                        .formatted(rows.keyColumn(), dependent.referencedBy());
-                inserts.add("dependent_%s as (%s)".formatted(inserts.size(), insertSql(rows, ifClaimed)));
-                parameters.addAll(rows.insertParameters());
-            }
-        }
-        String sql = "with %s select %s from claimed where %s"
-                .formatted(String.join(", ", inserts), claims.keyColumn(), durable());
-        return Set.copyOf(writer.jdbc().queryForList(sql, UUID.class, parameters.toArray()));
+    public boolean insertsIntoSeveralTables() {
+        return true;
+    }
+
+    /** Reads the table with one row for the sake of {@link CitusDialect}, which explains why. */
+    @Override
+    public Set<UUID> insertAndReturnKeys(JdbcTemplate jdbc, Rows<?> rows) {
+        String insert =
+                insertSql(rows, ", (select from event_receipts_turn) as one_row") + " returning " + rows.keyColumn();
+        return Set.copyOf(
+                jdbc.queryForList(insert, UUID.class, rows.insertParameters().toArray()));
     }
 
     @Override
@@ -218,7 +194,7 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
      * Builds an insert that skips existing keys. It unnests the arrays in the {@code select} list, because in the
      * {@code from} clause PostgreSQL would copy each array first, which costs 11 %.
      */
-    static String insertSql(Rows<?> rows, String restOfSelect) {
+    private static String insertSql(Rows<?> rows, String restOfSelect) {
         String unnested = rows.arrayPlaceholders().stream()
                 .map(array -> "unnest(" + array + ")")
                 .collect(Collectors.joining(", ", "(select ", ")"));

@@ -106,7 +106,7 @@ public final class Rows<T> {
     }
 
     /** The different values in a column that refers to the keys of another table. */
-    Set<UUID> references(String columnName) {
+    public Set<UUID> references(String columnName) {
         return columns.stream()
                 .filter(column -> column.name().equals(columnName))
                 .flatMap(column -> values(column).stream())
@@ -115,13 +115,20 @@ public final class Rows<T> {
     }
 
     /** A copy with only those rows that have one of these keys. */
-    Rows<T> withKeys(Set<UUID> keys) {
+    public Rows<T> withKeys(Set<UUID> keys) {
         Rows<T> copy = new Rows<>(table);
         copy.items.putAll(items);
         copy.items.keySet().retainAll(keys);
         copy.times.putAll(times);
         copy.columns.addAll(columns);
         return copy;
+    }
+
+    /** The array of each column, as a parameter whose name is the prefix followed by the column's name. */
+    public Map<String, Object> asArrays(String prefix) {
+        return columns.stream()
+                .collect(Collectors.toMap(
+                        column -> prefix + column.name(), column -> SqlValues.array(column.type(), values(column))));
     }
 
     /** The placeholder of each column's array, the key first. */

@@ -6,19 +6,19 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Runs writes on one connection pool, with the SQL that the {@link Dialect} needs. {@link #claim}, {@link #update} and
- * the transactions of this class commit durably, and throw an exception if durability is in doubt.
+ * Runs writes on one connection pool, with the SQL that the {@link Dialect} needs. {@link #update} and the transactions
+ * of this class commit durably, and throw an exception if durability is in doubt.
  */
 public final class SqlWriter {
 
@@ -27,6 +27,7 @@ public final class SqlWriter {
     private final Dialect dialect;
     private final Duration maxIdleTime;
     private final JdbcTemplate jdbc;
+    private final JdbcClient client;
     private final TransactionTemplate transactions;
 
     /** @param maxIdleTime the longest pause within a transaction, see {@link Dialect#limitIdleTime} */
@@ -34,11 +35,17 @@ public final class SqlWriter {
         this.dialect = dialect;
         this.maxIdleTime = maxIdleTime;
         this.jdbc = dialect.createJdbcTemplate(dataSource);
+        this.client = JdbcClient.create(jdbc);
         this.transactions = new TransactionTemplate(dialect.createTransactionManager(jdbc));
     }
 
     public JdbcTemplate jdbc() {
         return jdbc;
+    }
+
+    /** Begins a statement with named parameters. */
+    public JdbcClient.StatementSpec sql(String sql) {
+        return client.sql(sql);
     }
 
     /**
@@ -83,16 +90,6 @@ public final class SqlWriter {
             work.run();
             return true;
         });
-    }
-
-    /**
-     * Inserts the rows whose keys do not exist yet, together with the rows that depend on them: all or nothing. Of
-     * several writers that claim a key at the same time, exactly one wins.
-     *
-     * @return the keys of the rows in {@code claims} that this call has inserted
-     */
-    public Set<UUID> claim(Rows<?> claims, List<DependentRows> dependents) {
-        return dialect.claim(this, claims, dependents);
     }
 
     /** Inserts the rows whose keys do not exist yet. Call it in a transaction. */
@@ -170,18 +167,5 @@ public final class SqlWriter {
                 DataClassRowMapper.newInstance(FreeTexts.Text.class),
                 key,
                 limit);
-    }
-
-    /** Implements {@link #claim} with one insert for each table, all in one transaction. */
-    Set<UUID> claimTableByTable(String insertReturningKeys, Rows<?> claims, List<DependentRows> dependents) {
-        return atomically(() -> {
-            Object[] parameters = claims.insertParameters().toArray();
-            Set<UUID> won = Set.copyOf(jdbc.queryForList(insertReturningKeys, UUID.class, parameters));
-            Rows<?> inserted = claims.withKeys(won);
-            for (DependentRows dependent : dependents) {
-                insertMissing(dependent.rows().withKeys(inserted.references(dependent.referencedBy())));
-            }
-            return won;
-        });
     }
 }

@@ -96,7 +96,7 @@ class LedgerIntegrationTests {
                     IntStream.range(0, 1_900).mapToObj(n -> with(paid(id + n))).toList();
 
             List<RecordingResult> outcomes =
-                    recorder(counting(dataSource), clock.instant()).recordReplay(group);
+                    new ReplayRecorder(counting(dataSource), clock.instant(), table, traffic).recordReplay(group);
 
             assertThat(outcomes)
                     .hasSize(1_900)

@@ -78,7 +78,7 @@ class ResultResolverTests {
     @Test
     void replayCountsNoDuplicates() {
         Candidate.Valid again = paid("1");
-        ResultResolver decisions = ResultResolver.forReplay(known(List.of(again)), WINNERS);
+        ResultResolver decisions = ResultResolver.forReplay(known(List.of(again)), WINNERS::get);
 
         assertThat(decisions.decide(again).state()).isEqualTo(DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED);
         assertThat(decisions.duplicates()).isEmpty();
@@ -89,14 +89,14 @@ class ResultResolverTests {
     }
 
     private static ResultResolver forDeliveries(List<Candidate.Valid> group) {
-        return ResultResolver.forDeliveries(known(group), WINNERS, NOW);
+        return ResultResolver.forDeliveries(known(group), WINNERS::get, NOW);
     }
 
     private static KnownReceipts known(List<Candidate.Valid> group) {
         UUID eventKey = Ids.eventKey(NOW, RECORDED.contentHash());
         Verdict.Accepted verdict = RECORDED.acceptances().get(0);
         KnownReceipts known = new KnownReceipts(group);
-        known.add(new NewReceipt(RECORDED, verdict, eventKey, null).asRecorded(NOW, false));
+        known.add(new NewReceipt(RECORDED, verdict, eventKey, null, NOW).asRecorded());
         return known;
     }
 }

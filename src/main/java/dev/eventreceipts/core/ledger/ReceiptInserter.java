@@ -1,0 +1,160 @@
+package dev.eventreceipts.core.ledger;
+
+import dev.eventreceipts.core.cloudevent.Ids;
+import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.traffic.ReceiptKind;
+import dev.eventreceipts.core.traffic.RegisteredKind;
+import dev.eventreceipts.core.traffic.TrafficCounter;
+import dev.eventreceipts.support.database.SqlWriter;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.ConcurrencyFailureException;
+
+/**
+ * Inserts the new receipts of one group of deliveries or of one replay, and remembers which event has inserted each.
+ *
+ * <p>If recording a group fails, its inserts may have been committed. {@link GroupWriter} therefore records the events
+ * again with the same inserter, so that each keeps its time and still counts as the first delivery.
+ */
+final class ReceiptInserter {
+
+    private static final int MAX_ROUNDS = 5;
+
+    private final SqlWriter writer;
+    private final Instant now;
+    private final ReceiptTable receipts;
+    private final TrafficCounter traffic;
+
+    /** By receipt id. */
+    private final Map<UUID, Inserted> inserted = new HashMap<>();
+
+    /** The time that {@link #timeOf} has assigned to each candidate. */
+    private final Map<UUID, Instant> times = new HashMap<>();
+
+    /** @param kind under which the traffic statistics count the receipt */
+    private record Inserted(Candidate.Valid event, RegisteredKind kind) {}
+
+    ReceiptInserter(SqlWriter writer, Instant now, ReceiptTable receipts, TrafficCounter traffic) {
+        this.writer = writer;
+        this.now = now;
+        this.receipts = receipts;
+        this.traffic = traffic;
+    }
+
+    /**
+     * The time of a candidate's event row, receipts and rejections. Each new candidate gets a later one, because
+     * replays and exports read all three by time, and must preserve the order of a batch or a partition.
+     */
+    Instant timeOf(Candidate candidate) {
+        UUID id = candidate instanceof Candidate.Valid valid
+                ? valid.contentId()
+                : ((Candidate.Invalid) candidate).rejectionId();
+        return times.computeIfAbsent(id, first -> now.plus(Ledger.EVENT_SPACING.multipliedBy(times.size())));
+    }
+
+    /**
+     * Builds a receipt to insert for each consumer that accepts an event and has no known receipt. If several events
+     * have the same source and id, the first one gets the receipt.
+     */
+    Map<UUID, NewReceipt> propose(List<Candidate.Valid> events, KnownReceipts known, Instant shareAfter) {
+        Map<UUID, NewReceipt> proposed = new LinkedHashMap<>();
+        for (Candidate.Valid event : events) {
+            UUID eventKey = chooseEventKey(event, known, shareAfter);
+            for (Verdict.Accepted verdict : event.acceptances()) {
+                UUID receiptId = event.receiptId(verdict);
+                if (!known.exists(receiptId) && !known.isErased(event)) {
+                    proposed.putIfAbsent(
+                            receiptId,
+                            new NewReceipt(
+                                    event, verdict, eventKey, event.delivery().producer(), timeOf(event)));
+                }
+            }
+        }
+        return proposed;
+    }
+
+    /**
+     * Returns the key of the event row to which the new receipts will refer. Consumers share one row of a producer's
+     * event: if another consumer has stored the event after {@code shareAfter}, this is the key of that row, and no
+     * second row is inserted.
+     */
+    private UUID chooseEventKey(Candidate.Valid event, KnownReceipts known, Instant shareAfter) {
+        for (KnownReceipt other : known.withContentOf(event)) {
+            boolean isAvailable =
+                    !other.dataRemoved() && Ids.timeOf(other.eventKey()).isAfter(shareAfter);
+            boolean wouldLoseRequest = event.delivery().request() != null && !other.hasRequest();
+            boolean hasSameProducer =
+                    Objects.equals(event.delivery().producer(), other.view().producer());
+            if (isAvailable && hasSameProducer && !wouldLoseRequest) {
+                return other.eventKey();
+            }
+        }
+        return Ids.eventKey(timeOf(event), event.contentHash());
+    }
+
+    /**
+     * Inserts each proposed receipt, or loads the existing receipt with the same id. It tries again if retention has
+     * removed the existing receipt between the insert and the query.
+     */
+    void insertOrFind(Map<UUID, NewReceipt> proposed, KnownReceipts known) {
+        for (int round = 0; !proposed.isEmpty(); round++) {
+            if (round == MAX_ROUNDS) {
+                throw new ConcurrencyFailureException("A receipt can neither be inserted nor found");
+            }
+            tryInsert(proposed.values(), List.of(), known);
+            proposed.keySet().removeIf(known::exists);
+            receipts.forEach(writer, proposed.keySet(), known::add);
+            proposed.keySet().removeIf(known::exists);
+        }
+    }
+
+    /**
+     * Inserts those of the receipts that do not exist yet, and adds them to {@code known}.
+     *
+     * @param tombstoneIds nothing is inserted if any of these tombstones exists
+     */
+    void tryInsert(Collection<NewReceipt> proposed, List<UUID> tombstoneIds, KnownReceipts known) {
+        Map<UUID, ReceiptKind> actualKinds = new HashMap<>();
+        proposed.forEach(receipt -> actualKinds.put(receipt.id(), receipt.kind(now)));
+        Map<UUID, RegisteredKind> kinds = traffic.register(writer, actualKinds, now);
+
+        Set<UUID> newIds = receipts.insertWithEventsAndMessages(writer, proposed, kinds, tombstoneIds);
+
+        for (NewReceipt receipt : proposed) {
+            if (newIds.contains(receipt.id())) {
+                noteAsNew(receipt, Objects.requireNonNull(kinds.get(receipt.id())));
+                known.add(receipt.asRecorded());
+            }
+        }
+    }
+
+    void noteAsNew(NewReceipt receipt, RegisteredKind kind) {
+        inserted.put(receipt.id(), new Inserted(receipt.candidate(), kind));
+    }
+
+    /** The event that has inserted this receipt; null if the receipt is not new. */
+    Candidate.@Nullable Valid findFirstDelivery(UUID receiptId) {
+        Inserted receipt = inserted.get(receiptId);
+        return receipt == null ? null : receipt.event();
+    }
+
+    /** Counts the new receipts among these outcomes as traffic. Call it after the commit. */
+    void countTraffic(List<RecordingResult> outcomes) {
+        Map<UUID, RegisteredKind> kinds = new HashMap<>();
+        outcomes.stream()
+                .flatMap(outcome -> outcome.receipts().stream())
+                .filter(entry -> !entry.duplicate())
+                .map(entry -> entry.receipt().id())
+                .forEach(id ->
+                        kinds.put(id, Objects.requireNonNull(inserted.get(id)).kind()));
+        traffic.count(kinds, now);
+    }
+}

@@ -1,0 +1,145 @@
+package dev.eventreceipts.core.ledger;
+
+import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.ledger.ReceiptTable.Filtered;
+import dev.eventreceipts.core.traffic.ReceiptKind;
+import dev.eventreceipts.core.traffic.RegisteredKind;
+import dev.eventreceipts.core.traffic.TrafficCounter;
+import dev.eventreceipts.support.database.SqlWriter;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+
+/** Records the missing receipts of stored events, or predicts what that would do. See {@link Ledger#replay}. */
+final class ReplayRecorder {
+
+    private final SqlWriter writer;
+    private final Instant now;
+    private final ReceiptTable receipts;
+    private final TrafficCounter traffic;
+    private final ReceiptInserter inserter;
+
+    ReplayRecorder(SqlWriter writer, Instant now, ReceiptTable receipts, TrafficCounter traffic) {
+        this.writer = writer;
+        this.now = now;
+        this.receipts = receipts;
+        this.traffic = traffic;
+        this.inserter = new ReceiptInserter(writer, now, receipts, traffic);
+    }
+
+    /** Records the missing receipts of stored events. The caller adds the outbox messages and stores the rejections. */
+    List<RecordingResult> recordReplay(List<Candidate.Valid> events) {
+        events.forEach(inserter::timeOf);
+        if (!withConsumers(events).isEmpty()) {
+            receipts.pauseRetention(writer);
+        }
+        receipts.lockEventRows(
+                writer,
+                withConsumers(events).stream().map(Candidate.Valid::contentId).toList());
+        KnownReceipts known = findExisting(events);
+        inserter.insertOrFind(proposeMissing(events, known), known);
+        replaceFiltered(proposeReplacements(events, known), known);
+
+        ResultResolver decisions = ResultResolver.forReplay(known, inserter::findFirstDelivery);
+        return events.stream().map(decisions::decide).toList();
+    }
+
+    /**
+     * Predicts the result of {@link #recordReplay}, and writes nothing. An event counts as a duplicate only if its
+     * receipt is already in the database.
+     */
+    List<RecordingResult> dryRun(List<Candidate.Valid> events) {
+        KnownReceipts known = findExisting(events);
+        Map<UUID, NewReceipt> missing = proposeMissing(events, known);
+        missing.putAll(proposeReplacements(events, known));
+        missing.values().forEach(receipt -> known.add(receipt.asRecorded()));
+
+        ResultResolver decisions = ResultResolver.forReplay(known, inserter::findFirstDelivery);
+        return events.stream()
+                .map(event -> decisions.decide(event).withNewReceipts(missing.keySet()))
+                .toList();
+    }
+
+    /** Counts the new receipts as traffic. Call it after the commit. */
+    void countReceipts(List<RecordingResult> outcomes) {
+        inserter.countTraffic(outcomes);
+    }
+
+    private KnownReceipts findExisting(List<Candidate.Valid> events) {
+        KnownReceipts known = new KnownReceipts(events);
+        receipts.findErased(writer, withConsumers(events), Candidate.Valid::tombstoneIdsForReplay)
+                .forEach(known::addErased);
+        receipts.forEachOfEvents(writer, events, known::add);
+        return known;
+    }
+
+    /**
+     * Builds the receipts that a replay has to insert. If another consumer has already stored the event, they refer to
+     * that row. It may be of any age, because retention {@linkplain ReceiptTable#pauseRetention is paused} and cannot
+     * delete it meanwhile.
+     */
+    private Map<UUID, NewReceipt> proposeMissing(List<Candidate.Valid> events, KnownReceipts known) {
+        return inserter.propose(events, known, Instant.MIN);
+    }
+
+    /**
+     * Builds a replacement for each receipt whose event did not meet the contract's {@code when} condition when it was
+     * recorded, but meets it now.
+     */
+    private Map<UUID, NewReceipt> proposeReplacements(List<Candidate.Valid> events, KnownReceipts known) {
+        Map<UUID, NewReceipt> proposed = new HashMap<>();
+        for (Candidate.Valid event : events) {
+            for (Verdict.Accepted verdict : event.acceptances()) {
+                KnownReceipt old = known.find(event.receiptId(verdict));
+                if (old == null || known.isErased(event)) {
+                    continue;
+                }
+                boolean isNoLongerFiltered = old.hasFiltered(event) && !verdict.isFiltered();
+                if (isNoLongerFiltered) {
+                    proposed.putIfAbsent(
+                            old.id(),
+                            new NewReceipt(
+                                    event, verdict, old.eventKey(), old.view().producer(), inserter.timeOf(event)));
+                }
+            }
+        }
+        return proposed;
+    }
+
+    /**
+     * Updates the receipts of events that a contract's {@code when} condition skipped earlier and now lets through. The
+     * rows are locked, so only one of several concurrent replays updates each receipt.
+     */
+    private void replaceFiltered(Map<UUID, NewReceipt> proposed, KnownReceipts known) {
+        if (proposed.isEmpty()) {
+            return;
+        }
+        List<Filtered> locked = receipts.lockFiltered(writer, proposed.keySet());
+        List<NewReceipt> won = new ArrayList<>();
+        Map<UUID, ReceiptKind> actualKinds = new HashMap<>();
+        for (Filtered filtered : locked) {
+            NewReceipt receipt = Objects.requireNonNull(proposed.get(filtered.id()));
+            KnownReceipt old = Objects.requireNonNull(known.find(filtered.id()));
+            if (old.dataRemoved()) { // The outbox message needs the data. The replayed rejection still has it.
+                receipts.restoreData(writer, receipt, now);
+            }
+            won.add(receipt);
+            actualKinds.put(
+                    receipt.id(),
+                    receipt.kind(old.dataRemoved() ? now : old.view().recordedAt()));
+        }
+        Map<UUID, RegisteredKind> kinds = traffic.register(writer, actualKinds, now);
+        won.forEach(receipt -> inserter.noteAsNew(receipt, Objects.requireNonNull(kinds.get(receipt.id()))));
+        traffic.uncount(writer, locked.stream().map(Filtered::kind).toList());
+        receipts.replaceFiltered(writer, won, kinds);
+        receipts.forEach(writer, proposed.keySet(), known::add);
+    }
+
+    private static List<Candidate.Valid> withConsumers(List<Candidate.Valid> events) {
+        return events.stream().filter(event -> !event.verdicts().isEmpty()).toList();
+    }
+}
