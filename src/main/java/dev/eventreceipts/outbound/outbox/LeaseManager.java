@@ -27,7 +27,7 @@ final class LeaseManager {
     private final Target target;
     private final OutboxStore store;
     private final LeasedMessages messages;
-    private final CircuitBreaker breaker;
+    private final LeasePlanner planner;
     private final ApplicationEventPublisher publisher;
     private final InstantSource clock;
 
@@ -51,13 +51,13 @@ final class LeaseManager {
             Target target,
             OutboxStore store,
             LeasedMessages messages,
-            CircuitBreaker breaker,
+            LeasePlanner planner,
             ApplicationEventPublisher publisher,
             InstantSource clock) {
         this.target = target;
         this.store = store;
         this.messages = messages;
-        this.breaker = breaker;
+        this.planner = planner;
         this.publisher = publisher;
         this.clock = clock;
     }
@@ -76,7 +76,7 @@ final class LeaseManager {
     private void cancel(List<OutboxMessage> leased, Consumer<List<OutboxMessage>> update) {
         if (!leased.isEmpty()) {
             update.accept(leased);
-            leased.forEach(message -> breaker.attemptCancelled(message.id()));
+            leased.forEach(message -> planner.attemptCancelled(message.id()));
             leased.clear();
         }
     }
@@ -92,7 +92,7 @@ final class LeaseManager {
         }
         unstored.addAll(messages.drainFinished());
         int limit = messages.wantsMore() ? wanted : 0;
-        List<LeaseQuota> quotas = breaker.planLease(limit);
+        List<LeaseQuota> quotas = planner.planLease(limit);
         if (quotas.isEmpty() && unstored.isEmpty()) {
             return Sequencer.Progress.NONE;
         }
@@ -124,7 +124,7 @@ final class LeaseManager {
         openLease = null; // Cleared now, so that these messages cannot be loaded and sent a second time.
 
         List<OutboxMessage> loaded = withoutRunning(leased.loaded());
-        loaded.forEach(message -> breaker.attemptStarted(message.id(), message.leasedFrom()));
+        loaded.forEach(message -> planner.attemptStarted(message.id(), message.leasedFrom()));
         if (clock.instant().isBefore(lease.at.plus(MAX_WAIT_AFTER_LEASE))) {
             messages.addReady(loaded);
         } else {
@@ -139,7 +139,7 @@ final class LeaseManager {
      */
     private List<OutboxMessage> withoutRunning(List<OutboxMessage> leased) {
         return leased.stream()
-                .filter(message -> !breaker.isSending(message.id()))
+                .filter(message -> !planner.isSending(message.id()))
                 .toList();
     }
 

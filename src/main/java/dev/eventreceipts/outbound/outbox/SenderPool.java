@@ -24,32 +24,29 @@ final class SenderPool {
     private final Target target;
     private final Sender sender;
     private final LeasedMessages messages;
-    private final CircuitBreaker breaker;
+    private final LeasePlanner planner;
     private final AttemptRunner attempts;
     private final ApplicationEventPublisher publisher;
     private final AttemptMetrics timers;
     private final ExecutorService threads;
     private final AtomicInteger busy = new AtomicInteger();
 
-    /** The sender's batch size, or less while its handler is slow. */
-    private volatile int batchLimit;
-
     SenderPool(
             Target target,
             Sender sender,
             LeasedMessages messages,
-            CircuitBreaker breaker,
+            LeasePlanner planner,
             ApplicationEventPublisher publisher,
             ObservationRegistry observations,
             AttemptMetrics timers) {
         this.target = target;
         this.sender = sender;
         this.messages = messages;
-        this.breaker = breaker;
+        this.planner = planner;
         this.publisher = publisher;
         this.attempts = new AttemptRunner(target, sender, observations, this::batchEnded);
         this.timers = timers;
-        this.batchLimit = sender.batchSize();
+
         var threadFactory = new CustomizableThreadFactory("outbox-" + target.name() + "-slot-");
         threadFactory.setDaemon(true);
         this.threads = Executors.newCachedThreadPool(threadFactory);
@@ -61,11 +58,6 @@ final class SenderPool {
 
     boolean isAnyBusy() {
         return busy.get() > 0;
-    }
-
-    /** How many messages should be leased for each further attempt that could start now. */
-    int messagesPerSlot() {
-        return Math.max(breaker.messagesPerSlot(), batchLimit);
     }
 
     /**
@@ -102,12 +94,12 @@ final class SenderPool {
      */
     private void sendReady() {
         do {
-            List<OutboxMessage> batch = messages.takeBatch(batchLimit);
+            List<OutboxMessage> batch = messages.takeBatch(planner.batchLimit());
             if (batch.isEmpty()) {
                 return;
             }
             attempts.run(batch);
-        } while (breaker.isHandlerQuick());
+        } while (planner.isHandlerQuick());
     }
 
     /** @param results one for each message. They all have the same attempt and the same duration */
@@ -119,7 +111,7 @@ final class SenderPool {
         if (batch.isRolledBackBy(first.attempt())) {
             messages.addRolledBack(sent);
         } else {
-            reportToBreaker(results);
+            reportToPlanner(results);
             handOver(results);
             results.forEach(result -> timers.record(target, result));
         }
@@ -127,7 +119,7 @@ final class SenderPool {
 
     private void adaptBatchLimit(Duration timePerMessage) {
         long fitting = target.timeout().toNanos() / BATCHES_PER_TIMEOUT / Math.max(1, timePerMessage.toNanos());
-        batchLimit = (int) Math.max(1, Math.min(fitting, sender.batchSize()));
+        planner.limitBatches(fitting);
     }
 
     /** Passes the results on together, so that postponed messages become due at the same time. */
@@ -142,31 +134,32 @@ final class SenderPool {
     }
 
     /** Counts a postponed batch as one refusal, and gives up the prefetched messages if the circuit breaker opens. */
-    private void reportToBreaker(List<FinishedAttempt> results) {
-        boolean wasOpen = breaker.isOpen();
+    private void reportToPlanner(List<FinishedAttempt> results) {
+
         FinishedAttempt first = results.get(0);
         if (first.attempt().isPostponed()) {
-            breaker.leaseRetriesInBatchesOf(sender.batchSize());
+            planner.leaseRetriesInBatchesOf(sender.batchSize());
         } else if (!first.attempt().isConfirmed()) { // Other failures are retried one by one.
-            breaker.leaseRetriesInBatchesOf(1);
+            planner.leaseRetriesInBatchesOf(1);
         }
         int counted = first.attempt().isPostponed() ? 1 : results.size();
-        results.stream().limit(counted).forEach(this::reportToBreaker);
+        results.stream().limit(counted).forEach(this::reportToPlanner);
         results.stream()
                 .skip(counted)
-                .forEach(each -> breaker.attemptCancelled(each.message().id()));
-        if (!wasOpen && breaker.isOpen()) {
-            messages.expireReady();
-        }
+                .forEach(each -> planner.attemptCancelled(each.message().id()));
     }
 
-    private void reportToBreaker(FinishedAttempt ended) {
+    private void reportToPlanner(FinishedAttempt ended) {
         boolean isConfirmed = ended.attempt().isConfirmed();
-        breaker.attemptEnded(ended.message().id(), ended.attempt().availability());
-        breaker.countResult(ended.message().leasedFrom(), isConfirmed);
+        boolean hasOpenedBreaker =
+                planner.attemptEnded(ended.message().id(), ended.attempt().availability());
+        if (hasOpenedBreaker) {
+            messages.expireReady();
+        }
+        planner.countResult(ended.message().leasedFrom(), isConfirmed);
         if (sender.confirmsInOwnTransaction()) {
             boolean isQuickSuccess = isConfirmed && ended.isShorterThan(QUICK_ATTEMPT);
-            breaker.handlerEnded(isQuickSuccess);
+            planner.handlerEnded(isQuickSuccess);
         }
     }
 }

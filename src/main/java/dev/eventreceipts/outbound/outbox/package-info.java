@@ -9,8 +9,8 @@
  *       {@link OutboxMessageTable} supplies that part of it.
  *   <li>{@link Outbox} runs a {@link TargetWorker} for each target, and wakes it up after that commit. Once a second,
  *       the {@link Poller} finds the targets with other work, such as retries and the messages of other instances.
- *   <li>The worker asks its {@link CircuitBreaker} how many messages the target may get. New messages go before
- *       retries, and an unavailable target gets only probes.
+ *   <li>The worker asks its {@link LeasePlanner} how many messages the target may get. New messages go before retries,
+ *       and a target whose {@link CircuitBreaker} is open gets only probes.
  *   <li>{@link OutboxStore} leases that many due messages. They are {@code sending} now, so no other instance sends
  *       them.
  *   <li>A {@link Sender} makes an {@link Attempt} for each message, in one of the target's <em>slots</em>: a target has

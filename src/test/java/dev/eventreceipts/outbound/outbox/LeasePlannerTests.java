@@ -18,28 +18,30 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-class CircuitBreakerTests {
+/** The planner together with its circuit breaker. */
+class LeasePlannerTests {
 
     private Instant now = Instant.parse("2026-10-21T07:26:00Z");
-    private final CircuitBreaker breaker = new CircuitBreaker("billing", 16, 1, () -> now);
+    private final CircuitBreaker breaker = new CircuitBreaker("billing", () -> now);
+    private final LeasePlanner planner = new LeasePlanner(16, 1, breaker);
 
     private final List<UUID> started = new ArrayList<>();
 
     private List<LeaseQuota> planLease() {
-        return breaker.planLease(
-                16 - (int) started.stream().filter(breaker::isSending).count());
+        return planner.planLease(
+                16 - (int) started.stream().filter(planner::isSending).count());
     }
 
     private UUID start(Queue queue) {
         UUID message = UUID.randomUUID();
-        breaker.attemptStarted(message, queue);
+        planner.attemptStarted(message, queue);
         started.add(message);
         return message;
     }
 
     private void attempt(int messages, Availability availability) {
         for (int i = 0; i < messages; i++) {
-            breaker.attemptEnded(start(NEW), availability);
+            planner.attemptEnded(start(NEW), availability);
         }
     }
 
@@ -50,7 +52,7 @@ class CircuitBreakerTests {
             now = now.plusSeconds(1);
             for (LeaseQuota quota : planLease()) {
                 assertThat(quota.limit()).isOne();
-                breaker.attemptEnded(start(quota.queue()), UNAVAILABLE);
+                planner.attemptEnded(start(quota.queue()), UNAVAILABLE);
                 if (quota.queue() == queue) {
                     probes.add(second);
                 }
@@ -61,14 +63,14 @@ class CircuitBreakerTests {
 
     @Test
     void quickHandlerGetsMessagesInAdvanceUntilItIsSlowOnce() {
-        breaker.handlerEnded(true);
-        assertThat(breaker.messagesPerSlot()).isEqualTo(2);
-        Collections.nCopies(100, true).forEach(breaker::handlerEnded);
-        assertThat(breaker.messagesPerSlot()).isEqualTo(16);
+        planner.handlerEnded(true);
+        assertThat(planner.messagesPerSlot()).isEqualTo(2);
+        Collections.nCopies(100, true).forEach(planner::handlerEnded);
+        assertThat(planner.messagesPerSlot()).isEqualTo(16);
 
-        breaker.handlerEnded(false);
+        planner.handlerEnded(false);
 
-        assertThat(breaker.messagesPerSlot()).isOne();
+        assertThat(planner.messagesPerSlot()).isOne();
     }
 
     @Test
@@ -82,7 +84,7 @@ class CircuitBreakerTests {
         List<UUID> sending = Stream.generate(() -> start(NEW)).limit(16).toList();
         assertThat(planLease()).isEmpty();
 
-        breaker.attemptEnded(sending.get(0), AVAILABLE);
+        planner.attemptEnded(sending.get(0), AVAILABLE);
 
         assertThat(planLease()).containsExactly(new LeaseQuota(NEW, 1), new LeaseQuota(RETRIES, 1));
     }
@@ -100,13 +102,13 @@ class CircuitBreakerTests {
 
     @Test
     void confirmedRetriesEarnAllSlotsButOneUntilAnAttemptFails() {
-        breaker.countResult(NEW, true);
-        breaker.countResult(RETRIES, true);
+        planner.countResult(NEW, true);
+        planner.countResult(RETRIES, true);
         assertThat(planLease()).contains(new LeaseQuota(RETRIES, 9));
-        Collections.nCopies(100, RETRIES).forEach(queue -> breaker.countResult(queue, true));
+        Collections.nCopies(100, RETRIES).forEach(queue -> planner.countResult(queue, true));
         assertThat(planLease()).contains(new LeaseQuota(RETRIES, 15));
 
-        breaker.countResult(NEW, false);
+        planner.countResult(NEW, false);
 
         assertThat(planLease()).contains(new LeaseQuota(RETRIES, 8));
     }
@@ -114,16 +116,16 @@ class CircuitBreakerTests {
     @Test
     void quickHandlerGetsRetriesInAdvanceToo() {
         for (int i = 0; i < 300; i++) {
-            breaker.countResult(RETRIES, true);
-            breaker.handlerEnded(true);
+            planner.countResult(RETRIES, true);
+            planner.handlerEnded(true);
         }
 
-        assertThat(breaker.planLease(16 * 16)).contains(new LeaseQuota(RETRIES, 15 * 16));
+        assertThat(planner.planLease(16 * 16)).contains(new LeaseQuota(RETRIES, 15 * 16));
     }
 
     @Test
     void targetWithOneSlotStillGetsRetries() {
-        assertThat(new CircuitBreaker("serial", 1, 1, () -> now).planLease(1)).contains(new LeaseQuota(RETRIES, 1));
+        assertThat(new LeasePlanner(1, 1, breaker).planLease(1)).contains(new LeaseQuota(RETRIES, 1));
     }
 
     @Test
@@ -150,8 +152,8 @@ class CircuitBreakerTests {
     void oneMessageThatKeepsFailingLeavesTheBreakerClosed() {
         UUID message = UUID.randomUUID();
         for (int i = 0; i < 10; i++) {
-            breaker.attemptStarted(message, RETRIES);
-            breaker.attemptEnded(message, UNAVAILABLE);
+            planner.attemptStarted(message, RETRIES);
+            planner.attemptEnded(message, UNAVAILABLE);
         }
 
         assertThat(breaker.isOpen()).isFalse();
@@ -184,7 +186,7 @@ class CircuitBreakerTests {
     void answerToAnyProbeClosesTheBreaker(Queue queue) {
         attempt(5, UNAVAILABLE);
 
-        breaker.attemptEnded(start(queue), AVAILABLE);
+        planner.attemptEnded(start(queue), AVAILABLE);
 
         assertThat(breaker.isOpen()).isFalse();
         assertThat(planLease()).contains(new LeaseQuota(NEW, 16));
