@@ -1,7 +1,7 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.console.EventHistoryPage.Step;
-import dev.eventreceipts.outbound.outbox.Attempt;
+import dev.eventreceipts.outbound.outbox.Failures;
 import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.OutboxMessage.PastAttempt;
@@ -30,7 +30,7 @@ final class AttemptTimeline {
             Instant at = Collections.max(List.of(newest.at(), recordedAt));
             String millis = newest.millis() == null ? "" : String.format(Locale.US, " (%,d ms)", newest.millis());
             String text = "%s: %s%s".formatted(message.consumer(), newest.result(), millis);
-            String note = Attempt.toOneLine(newest.answer().lines().findFirst().orElse(""));
+            String note = Failures.toOneLine(newest.answer().lines().findFirst().orElse(""));
             if (newest.delivered()) {
                 steps.add(0, new Step(at, "delivered", "Delivered", "to " + text, note.isEmpty() ? null : note));
             } else {
@@ -71,7 +71,7 @@ final class AttemptTimeline {
         }
         String first = withoutNumbers(newer.answer());
         String second = withoutNumbers(older.answer());
-        return older.answer().endsWith(Attempt.CUT_MARK)
+        return older.answer().endsWith(Failures.CUT_MARK)
                 ? first.startsWith(second) || second.startsWith(first)
                 : first.equals(second);
     }
@@ -81,8 +81,8 @@ final class AttemptTimeline {
      * If the response was truncated, its last word is removed too, because it may be incomplete.
      */
     private static String withoutNumbers(String answer) {
-        String wholeWords = answer.endsWith(Attempt.CUT_MARK)
-                ? answer.substring(0, answer.length() - Attempt.CUT_MARK.length()) + "0"
+        String wholeWords = answer.endsWith(Failures.CUT_MARK)
+                ? answer.substring(0, answer.length() - Failures.CUT_MARK.length()) + "0"
                 : answer;
         return WORD.matcher(wholeWords)
                 .replaceAll(word -> word.group().chars().anyMatch(Character::isDigit) ? "" : "$0");

@@ -57,7 +57,7 @@ class ContractProposal {
     private void addDifference(
             ConsumerContract contract, ValidEvent event, List<MissingField> missingFields, Model model) {
         StoredReceipt accepted = draft.lastAccepted(contract, event.type()).orElse(null);
-        ValidEvent earlier = accepted == null ? null : accepted.event().toCloudEvent();
+        ValidEvent earlier = accepted == null ? null : accepted.event().toValidEvent();
         JsonNode before = earlier == null ? MissingNode.getInstance() : earlier.json();
         Map<JsonPointer, String> read = fieldsByPointer(contract, event);
         if (earlier != null) {

@@ -168,7 +168,7 @@ class RejectionDiagnosis {
                 .filter(recorded -> !recorded.dataRemoved())
                 .limit(1)
                 .map(recorded ->
-                        definition.withoutChanges(recorded.toCloudEvent().json()))
+                        definition.withoutChanges(recorded.toValidEvent().json()))
                 .flatMap(
                         recorded -> findDifferences(JsonPointer.empty(), recorded, definition.withoutChanges(rejected)))
                 .limit(MAX_DIFFERENCES)

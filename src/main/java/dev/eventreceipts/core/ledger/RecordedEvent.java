@@ -255,7 +255,7 @@ public class RecordedEvent implements Sized {
     }
 
     /** The event as it was when it was recorded. */
-    public ValidEvent toCloudEvent() {
+    public ValidEvent toValidEvent() {
         byte[] data = data();
         return new ValidEvent(
                 eventId,

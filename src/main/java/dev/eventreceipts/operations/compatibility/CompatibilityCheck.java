@@ -117,7 +117,7 @@ class CompatibilityCheck {
                 if (event.dataRemoved()) {
                     comparison.markIncomplete();
                 } else if (tried.add(event.contentHash())) {
-                    comparison.addAccepted(event.toCloudEvent(), event.producer(), linkTo(receipt));
+                    comparison.addAccepted(event.toValidEvent(), event.producer(), linkTo(receipt));
                 }
             });
         }

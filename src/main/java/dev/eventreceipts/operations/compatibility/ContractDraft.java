@@ -124,7 +124,7 @@ public class ContractDraft {
      */
     public List<MissingField> findMissingFields(ConsumerContract contract, List<ValidEvent> samples) {
         JsonNode before = lastAccepted(contract, samples.get(0).type())
-                .map(receipt -> receipt.event().toCloudEvent().json())
+                .map(receipt -> receipt.event().toValidEvent().json())
                 .orElse(MissingNode.getInstance());
         List<MissingField> missingFields = new ArrayList<>();
         for (Field field : contract.reads()) {

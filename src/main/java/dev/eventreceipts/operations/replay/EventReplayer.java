@@ -285,7 +285,7 @@ class EventReplayer {
      * empty, because recording needs neither.
      */
     private Candidate.Valid toCandidate(RecordedEvent recorded, ConsumerContract consumer, Contracts snapshot) {
-        ValidEvent event = recorded.toCloudEvent();
+        ValidEvent event = recorded.toValidEvent();
         Delivery empty = new Delivery(recorded.producer(), List.of(), new byte[0])
                 .withTrace(recorded.trace())
                 .withRequest(recorded.request());

@@ -97,7 +97,7 @@ class UnfitMessageRetrier {
 
     private static boolean fits(RecordedEvent event, ConsumerContract contract) {
         return contract.subscribesTo(event.type(), event.producer())
-                && contract.verdict(event.toCloudEvent()) instanceof Verdict.Accepted accepted
+                && contract.verdict(event.toValidEvent()) instanceof Verdict.Accepted accepted
                 && accepted.filteredBy() == null;
     }
 }

@@ -113,7 +113,7 @@ class QueryController {
         return histories.contents(source, id).stream()
                 .filter(event -> !event.dataRemoved())
                 .findFirst()
-                .map(event -> CloudEventWriter.toJson(event.toCloudEvent()))
+                .map(event -> CloudEventWriter.toJson(event.toValidEvent()))
                 .orElseThrow(() -> new ProblemException(
                         ProblemType.NOT_FOUND, "The event was not recorded, or its data has been removed."));
     }
@@ -132,7 +132,7 @@ class QueryController {
         response.setContentType("application/jsonl");
         OutputStream lines = response.getOutputStream();
         ThrowingConsumer<RecordedEvent> writeLine = event -> {
-            lines.write(CloudEventWriter.toJson(event.toCloudEvent()));
+            lines.write(CloudEventWriter.toJson(event.toValidEvent()));
             lines.write('\n');
         };
         search.streamEvents(filter.receipts()).forEach(writeLine);

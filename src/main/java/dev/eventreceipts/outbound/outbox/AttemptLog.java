@@ -2,7 +2,6 @@ package dev.eventreceipts.outbound.outbox;
 
 import java.time.Duration;
 import java.time.Instant;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -22,23 +21,25 @@ final class AttemptLog {
         this.target = target;
     }
 
-    /** @param failure what the sender has thrown; null if it has returned */
-    void logResult(MessageBatch batch, Attempt attempt, @Nullable Throwable failure) {
-        LoggingEventBuilder line = log.atLevel(attempt.isConfirmed() ? Level.DEBUG : Level.INFO);
-        if (batch.isRolledBackBy(attempt)) {
+    /** @param first the attempt of the batch's first message */
+    void logResult(MessageBatch batch, Attempt first) {
+        AttemptResult result = first.result();
+        Throwable failure = first.failure();
+        LoggingEventBuilder line = log.atLevel(result.isConfirmed() ? Level.DEBUG : Level.INFO);
+        if (batch.isRolledBackBy(result)) {
             line.log(
                     "A batch of {} events for {} has failed, so they are sent one by one: {} ({})",
                     batch.items().size(),
                     target.name(),
-                    attempt.result(),
-                    Attempt.toOneLine(attempt.answer().lines().findFirst().orElse("")));
-        } else if (attempt.isPostponed()) {
+                    result.summary(),
+                    Failures.toOneLine(result.answer().lines().findFirst().orElse("")));
+        } else if (result.isPostponed()) {
             String events = batch.isShared() ? batch.items().size() + " events" : batch.describe();
             line.log(
                     "{} has postponed {} by {} s",
                     target.name(),
                     events,
-                    attempt.retryAfter().toSeconds());
+                    result.retryAfter().toSeconds());
         } else if (batch.isShared()) {
             line.log("A batch of {} events for {} is committed", batch.items().size(), target.name());
         } else if (failure == null) {
@@ -47,14 +48,14 @@ final class AttemptLog {
                     "Attempt {} to deliver to {}: {}. The event is {}",
                     attempts,
                     target.name(),
-                    attempt.result(),
-                    attempt.outcomeAt(target, attempts));
-        } else if (attempt.outcome() == Attempt.Outcome.PERMANENT_FAILURE) {
+                    result.summary(),
+                    first.nextState(target).toOutcome(true));
+        } else if (result.outcome() == AttemptResult.Outcome.PERMANENT_FAILURE) {
             log.error(
                     "{} has used up its maxAttempts for {}. It has failed, and stays so until you retry or dismiss it",
                     target.name(),
                     batch.describe(),
-                    Attempt.unwrap(failure));
+                    Failures.unwrap(failure));
         } else {
             logFailure(batch.single().message(), failure);
         }
@@ -69,13 +70,13 @@ final class AttemptLog {
         Instant now = Instant.now();
         if (message.failureLevel() == Level.ERROR || now.isAfter(nextStackTraceAt)) {
             nextStackTraceAt = now.plus(STACK_TRACE_INTERVAL);
-            line = line.setCause(Attempt.unwrap(failure));
+            line = line.setCause(Failures.unwrap(failure));
         }
         line.log(
                 "Attempt {} to deliver {} to {} has failed: {}",
                 message.attempts(),
                 message.describeEvent(),
                 target.name(),
-                Attempt.toOneLine(Attempt.findRootCause(failure).toString()));
+                Failures.toOneLine(Failures.findRootCause(failure).toString()));
     }
 }

@@ -38,12 +38,12 @@ class AttemptMetrics {
         return LongStream.of(bounds).mapToObj(Duration::ofMillis).toArray(Duration[]::new);
     }
 
-    void record(Target target, FinishedAttempt ended) {
-        EventOutcome outcome = ended.attempt().outcomeAt(target, ended.message().attempts());
+    void record(Target target, Attempt ended) {
+        EventOutcome outcome = ended.nextState(target).toOutcome(true);
         attempts.withTags("target", target.name(), "outcome", outcome.toString())
                 .record(Objects.requireNonNull(ended.duration()));
         OutboxMessage message = ended.message();
-        if (!ended.attempt().isConfirmed()) {
+        if (!ended.result().isConfirmed()) {
             traffic.add(Measure.FAILED_ATTEMPT, message.consumer(), 1);
         } else if (!message.isResent()) {
             // The latency can be negative, because the instance that recorded the event may have a clock that is

@@ -2,48 +2,68 @@ package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.core.cloudevent.TraceContext;
 import dev.eventreceipts.core.trace.EventSpan;
-import dev.eventreceipts.outbound.outbox.Attempt.Availability;
-import dev.eventreceipts.outbound.outbox.Attempt.Outcome;
 import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import org.springframework.context.ApplicationEventPublisher;
 
-/** Makes the attempts for one target, each with its own span and log lines. Several threads use it at once. */
+/**
+ * Makes one attempt from start to end: it calls the {@link Sender}, logs the result, tells the {@link LeasePlanner},
+ * and hands the result over to be stored. The sending threads of a target share one runner.
+ */
 final class AttemptRunner {
 
-    private static final Attempt DATA_REMOVED = Attempt.of(
-            "not sent: retention or an erasure has removed the event's data",
-            Outcome.PERMANENT_FAILURE,
-            Availability.AVAILABLE);
+    private static final AttemptResult DATA_REMOVED =
+            AttemptResult.permanentFailure("not sent: retention or an erasure has removed the event's data");
+
+    private static final Duration QUICK_ATTEMPT = Duration.ofMillis(50);
+
+    /** The timeout applies to a whole batch, so a batch is planned to take at most a quarter of it. */
+    private static final int BATCHES_PER_TIMEOUT = 4;
 
     private final Target target;
     private final Sender sender;
+    private final LeasedMessages messages;
+    private final LeasePlanner planner;
+    private final ApplicationEventPublisher publisher;
     private final ObservationRegistry observations;
-    private final BiConsumer<MessageBatch, List<FinishedAttempt>> whenEnded;
-
+    private final AttemptMetrics timers;
     private final AttemptLog log;
 
-    /** @param whenEnded gets each batch with its results, even if reading an exception's message throws */
     AttemptRunner(
             Target target,
             Sender sender,
+            LeasedMessages messages,
+            LeasePlanner planner,
+            ApplicationEventPublisher publisher,
             ObservationRegistry observations,
-            BiConsumer<MessageBatch, List<FinishedAttempt>> whenEnded) {
+            AttemptMetrics timers) {
         this.target = target;
         this.sender = sender;
+        this.messages = messages;
+        this.planner = planner;
+        this.publisher = publisher;
         this.observations = observations;
-        this.whenEnded = whenEnded;
+        this.timers = timers;
         this.log = new AttemptLog(target);
     }
 
     /** Sends leased messages as one batch, on the caller's thread. */
-    void run(List<OutboxMessage> messages) {
-        MessageBatch batch = new MessageBatch(messages.stream()
+    void run(List<OutboxMessage> leased) {
+        MessageBatch batch = new MessageBatch(leased.stream()
                 .map(message -> new MessageBatch.Item(message, startSpan(message)))
                 .toList());
-        batch.run(() -> send(batch));
+        batch.run(() -> {
+            List<Attempt> attempts = send(batch);
+            try {
+                log.logResult(batch, attempts.get(0));
+            } finally { // Logging reads the application's exception, which may throw.
+                batchEnded(batch, attempts);
+                endSpans(batch, attempts.get(0).result());
+            }
+        });
     }
 
     private EventSpan startSpan(OutboxMessage message) {
@@ -53,38 +73,15 @@ final class AttemptRunner {
                 .with("attempt", String.valueOf(message.attempts()));
     }
 
-    /** @param failure what the sender has thrown; null if it has returned */
-    private record Result(Attempt attempt, @Nullable Throwable failure) {}
-
-    private void send(MessageBatch batch) {
+    private List<Attempt> send(MessageBatch batch) {
         Instant start = Instant.now();
-        Result result = callSender(batch);
+        AttemptResult result;
         try {
-            log.logResult(batch, result.attempt, result.failure);
-        } finally {
-            whenEnded.accept(batch, batch.finish(result.attempt, start, result.failure));
-            endSpans(batch, result.attempt);
-        }
-    }
-
-    private Result callSender(MessageBatch batch) {
-        try {
-            return new Result(lacksData(batch) ? DATA_REMOVED : sender.send(batch), null);
+            result = lacksData(batch) ? DATA_REMOVED : sender.send(batch);
         } catch (Throwable e) {
-            return new Result(describe(batch, e), e);
+            return batch.finish(describe(batch, e), start, e);
         }
-    }
-
-    /**
-     * Converts the sender's exception to the result of the attempt. The exception comes from the application, so even
-     * reading its message may throw; the result then has no details.
-     */
-    private Attempt describe(MessageBatch batch, Throwable failure) {
-        try {
-            return sender.resultOfException(batch, failure);
-        } catch (RuntimeException | Error unreadable) {
-            return sender.resultOfException();
-        }
+        return batch.finish(result, start, null);
     }
 
     /**
@@ -95,8 +92,81 @@ final class AttemptRunner {
         return batch.items().stream().anyMatch(item -> item.message().receipt().lacksData());
     }
 
-    private static void endSpans(MessageBatch batch, Attempt attempt) {
-        String result = batch.isRolledBackBy(attempt) ? MessageBatch.ROLLED_BACK : attempt.result();
-        batch.items().forEach(item -> item.span().end(result, attempt.isConfirmed()));
+    /**
+     * Converts the sender's exception to the result of the attempt. The exception comes from the application, so even
+     * reading its message may throw; the result then has no details.
+     */
+    private AttemptResult describe(MessageBatch batch, Throwable failure) {
+        try {
+            return sender.resultOfException(batch, failure);
+        } catch (RuntimeException | Error unreadable) {
+            return sender.resultOfException();
+        }
+    }
+
+    /** @param attempts one for each message. They all have the same result and the same duration */
+    private void batchEnded(MessageBatch batch, List<Attempt> attempts) {
+        List<OutboxMessage> sent = batch.messages();
+        sent.forEach(messages::unload);
+        Attempt first = attempts.get(0);
+        adaptBatchLimit(Objects.requireNonNull(first.duration()));
+        if (batch.isRolledBackBy(first.result())) {
+            messages.addRolledBack(sent);
+        } else {
+            reportToPlanner(attempts);
+            handOver(attempts);
+            attempts.forEach(result -> timers.record(target, result));
+        }
+    }
+
+    private void adaptBatchLimit(Duration timePerMessage) {
+        long fitting = target.timeout().toNanos() / BATCHES_PER_TIMEOUT / Math.max(1, timePerMessage.toNanos());
+        planner.limitBatches(fitting);
+    }
+
+    /** Passes the results on together, so that postponed messages become due at the same time. */
+    private void handOver(List<Attempt> attempts) {
+        boolean isAlreadyStored =
+                sender.confirmsInOwnTransaction() && attempts.get(0).result().isConfirmed();
+        if (isAlreadyStored) {
+            attempts.forEach(ended -> publisher.publishEvent(ended.toEvent(target)));
+        } else {
+            messages.addFinished(attempts);
+        }
+    }
+
+    /** Counts a postponed batch as one refusal, and gives up the prefetched messages if the circuit breaker opens. */
+    private void reportToPlanner(List<Attempt> attempts) {
+
+        Attempt first = attempts.get(0);
+        if (first.result().isPostponed()) {
+            planner.leaseRetriesInBatchesOf(sender.batchSize());
+        } else if (!first.result().isConfirmed()) { // Other failures are retried one by one.
+            planner.leaseRetriesInBatchesOf(1);
+        }
+        int counted = first.result().isPostponed() ? 1 : attempts.size();
+        attempts.stream().limit(counted).forEach(this::reportToPlanner);
+        attempts.stream()
+                .skip(counted)
+                .forEach(each -> planner.attemptCancelled(each.message().id()));
+    }
+
+    private void reportToPlanner(Attempt ended) {
+        boolean isConfirmed = ended.result().isConfirmed();
+        boolean hasOpenedBreaker =
+                planner.attemptEnded(ended.message().id(), ended.result().availability());
+        if (hasOpenedBreaker) {
+            messages.expireReady();
+        }
+        planner.countResult(ended.message().leasedFrom(), isConfirmed);
+        if (sender.confirmsInOwnTransaction()) {
+            boolean isQuickSuccess = isConfirmed && ended.isShorterThan(QUICK_ATTEMPT);
+            planner.handlerEnded(isQuickSuccess);
+        }
+    }
+
+    private static void endSpans(MessageBatch batch, AttemptResult result) {
+        String summary = batch.isRolledBackBy(result) ? MessageBatch.ROLLED_BACK : result.summary();
+        batch.items().forEach(item -> item.span().end(summary, result.isConfirmed()));
     }
 }

@@ -92,7 +92,7 @@ public class ConsumerResultQueries {
      */
     public Optional<Duration> findLongestWait(String target, Set<String> paused) {
         return queries.findLastFailures(target).stream()
-                .filter(failure -> Attempt.meansBusy(failure.result()) && !paused.contains(failure.consumer()))
+                .filter(failure -> AttemptResult.meansBusy(failure.result()) && !paused.contains(failure.consumer()))
                 .map(failure -> Duration.between(failure.failedAt(), failure.dueAt()))
                 .max(Duration::compareTo);
     }

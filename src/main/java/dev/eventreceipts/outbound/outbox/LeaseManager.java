@@ -33,7 +33,7 @@ final class LeaseManager {
 
     // These lists hold what was drained from LeasedMessages until it is written to the database, so that a failed
     // statement can be repeated.
-    private final List<FinishedAttempt> unstored = new ArrayList<>();
+    private final List<Attempt> unstored = new ArrayList<>();
     private final List<OutboxMessage> unsent = new ArrayList<>();
     private final List<OutboxMessage> rolledBack = new ArrayList<>();
 

@@ -35,8 +35,8 @@ public record MessageBatch(List<Item> items) {
      * Whether a batch of several messages has failed as a whole. Its messages are then sent again one by one, and the
      * failure does not count towards their attempts.
      */
-    boolean isRolledBackBy(Attempt attempt) {
-        return isShared() && !attempt.isConfirmed() && !attempt.isPostponed();
+    boolean isRolledBackBy(AttemptResult result) {
+        return isShared() && !result.isConfirmed() && !result.isPostponed();
     }
 
     List<OutboxMessage> messages() {
@@ -65,11 +65,11 @@ public record MessageBatch(List<Item> items) {
         return isShared() ? "the batch of " + events : events;
     }
 
-    /** The result for each message, with an equal share of the time since {@code start}. */
-    List<FinishedAttempt> finish(Attempt attempt, Instant start, @Nullable Throwable failure) {
+    /** The attempt of each message, with an equal share of the time since {@code start}. */
+    List<Attempt> finish(AttemptResult result, Instant start, @Nullable Throwable failure) {
         Duration share = Duration.ofNanos(Duration.between(start, Instant.now()).toNanos() / items.size());
         return items.stream()
-                .map(item -> new FinishedAttempt(item.message, attempt, start, share, failure))
+                .map(item -> new Attempt(item.message, result, start, share, failure))
                 .toList();
     }
 }

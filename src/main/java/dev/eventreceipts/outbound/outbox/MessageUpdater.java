@@ -1,6 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.outbound.outbox.Attempt.Outcome;
+import dev.eventreceipts.outbound.outbox.AttemptResult.Outcome;
 import dev.eventreceipts.outbound.outbox.LeaseQuota.Queue;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.SqlValues;
@@ -184,18 +184,26 @@ class MessageUpdater {
                 .update();
     }
 
-    /** Stores attempts that cause the same change. A message whose lease has been replaced or removed is skipped. */
-    void storeResults(StateChange change, List<FinishedAttempt> attempts) {
-        List<OutboxMessage> messages =
-                attempts.stream().map(FinishedAttempt::message).toList();
+    /**
+     * Stores attempts. A message whose lease has been replaced or removed is skipped. Attempts that are stored together
+     * mostly cause equal changes, so one statement can store them.
+     */
+    void storeResults(Target target, List<Attempt> attempts) {
+        attempts.stream()
+                .collect(Collectors.groupingBy(attempt -> changeParameters(target, attempt)))
+                .forEach(this::storeEqualResults);
+    }
+
+    private void storeEqualResults(Map<String, @Nullable Object> change, List<Attempt> attempts) {
+        List<OutboxMessage> messages = attempts.stream().map(Attempt::message).toList();
         List<UUID> owners = messages.stream().map(OutboxMessage::id).toList();
-        List<String> histories = attempts.stream().map(FinishedAttempt::history).toList();
+        List<String> histories = attempts.stream().map(Attempt::history).toList();
         String ownHistory = """
                 history = (select h.entries
                     from unnest(cast(:owners as uuid array), cast(:histories as varchar array)) h (id, entries)
                     where h.id = receipt limit 1)""";
         updateLeased(messages, END_ATTEMPT, "lease = null", ownHistory)
-                .params(changeParameters(change))
+                .params(change)
                 .param("owners", SqlValues.ids(owners))
                 .param("histories", SqlValues.array(String.class, histories))
                 .update();
@@ -205,9 +213,9 @@ class MessageUpdater {
      * Stores an attempt whose lease has expired without a result. The lease id stays in the row, so that a late result
      * can still be stored, unless the {@link Sequencer} has moved on to the next message of the same key by then.
      */
-    void storeLostAttempt(StateChange change, FinishedAttempt lost) {
+    void storeLostAttempt(Target target, Attempt lost) {
         jdbc.sql(UPDATE + END_ATTEMPT + ", history = :history where receipt = :id")
-                .params(changeParameters(change))
+                .params(changeParameters(target, lost))
                 .param("history", lost.history())
                 .param("id", lost.message().id())
                 .update();
@@ -219,7 +227,7 @@ class MessageUpdater {
      *
      * @return false if a message no longer has its lease
      */
-    boolean confirm(List<FinishedAttempt> successes) {
+    boolean confirm(List<Attempt> successes) {
         String sql =
                 "update %s.event_receipts_outbox set %s, %s, %s, history = :history where receipt = :id and lease = :lease";
         SqlParameterSource[] rows = successes.stream()
@@ -230,9 +238,9 @@ class MessageUpdater {
         return IntStream.of(counts).allMatch(count -> count == 1);
     }
 
-    private static SqlParameterSource confirmationParameters(FinishedAttempt success) {
-        Attempt attempt = success.attempt();
-        return new MapSqlParameterSource(resultParameters(attempt.result(), attempt.outcome(), attempt.status()))
+    private static SqlParameterSource confirmationParameters(Attempt success) {
+        AttemptResult result = success.result();
+        return new MapSqlParameterSource(resultParameters(result.summary(), result.outcome(), result.status()))
                 .addValue("state", MessageState.CONFIRMED.toString())
                 .addValue("history", success.history())
                 .addValue("id", success.message().id())
@@ -397,13 +405,15 @@ class MessageUpdater {
         return updateIf("lease = any(:leases)", ids, assignments).param("leases", SqlValues.ids(leases));
     }
 
-    private static Map<String, @Nullable Object> changeParameters(StateChange change) {
-        Map<String, @Nullable Object> parameters = resultParameters(change.result(), change.outcome(), change.status());
-        parameters.put("state", change.state().toString());
-        parameters.put("unavailable", change.availability() == Attempt.Availability.UNAVAILABLE);
-        parameters.put("isBusy", Attempt.meansBusy(change.result()));
-        parameters.put("delay", toSeconds(change.delay()));
-        parameters.put("releaseKeyAfter", toSeconds(change.releaseKeyAfter()));
+    private static Map<String, @Nullable Object> changeParameters(Target target, Attempt attempt) {
+        AttemptResult result = attempt.result();
+        Map<String, @Nullable Object> parameters =
+                resultParameters(result.summary(), result.outcome(), result.status());
+        parameters.put("state", attempt.nextState(target).toString());
+        parameters.put("unavailable", result.availability() == AttemptResult.Availability.UNAVAILABLE);
+        parameters.put("isBusy", AttemptResult.meansBusy(result.summary()));
+        parameters.put("delay", toSeconds(attempt.delay(target)));
+        parameters.put("releaseKeyAfter", toSeconds(attempt.releaseKeyAfter(target)));
         return parameters;
     }
 

@@ -132,7 +132,7 @@ class OutboxDetector implements IncidentDetector {
                 .sorted(Cause.LARGEST_FIRST)
                 .toList();
         List<Cause> postponed = causes.stream()
-                .filter(cause -> Attempt.meansBusy(cause.result()))
+                .filter(cause -> AttemptResult.meansBusy(cause.result()))
                 .toList();
         List<Cause> failures =
                 causes.stream().filter(cause -> !postponed.contains(cause)).toList();
@@ -157,7 +157,7 @@ class OutboxDetector implements IncidentDetector {
     private Optional<Instant> findOutageStart(Symptoms symptoms) {
         List<Failure> unavailableInARow = symptoms.lastFailures().stream()
                 .limit(CircuitBreaker.FAILURES_UNTIL_OPEN)
-                .takeWhile(failure -> failure.isUnavailable() && !Attempt.meansBusy(failure.result()))
+                .takeWhile(failure -> failure.isUnavailable() && !AttemptResult.meansBusy(failure.result()))
                 .toList();
         Stream<Instant> startByBreakerRule = unavailableInARow.stream()
                 .skip(CircuitBreaker.FAILURES_UNTIL_OPEN - 1)
@@ -181,7 +181,7 @@ class OutboxDetector implements IncidentDetector {
      */
     private List<Cause> findLastingFailures(Symptoms symptoms) {
         boolean areRetriesFailing = symptoms.lastFailures().stream()
-                .filter(failure -> !Attempt.meansBusy(failure.result()))
+                .filter(failure -> !AttemptResult.meansBusy(failure.result()))
                 // Behind a rate limit, a message is already old at its first failure.
                 .filter(failure -> !symptoms.isBusy() || symptoms.hasRetryPeriodPassed(failure.firstFailedAt()))
                 .limit(CircuitBreaker.FAILURES_UNTIL_OPEN)

@@ -53,7 +53,7 @@ public class OutboxMessage implements Sized {
     public record PastAttempt(Instant at, @Nullable Long millis, boolean delivered, String result, String answer) {
 
         private PastAttempt shorten() {
-            return new PastAttempt(at, millis, delivered, result, Attempt.cut(answer, Attempt.MAX_SHORT_ANSWER));
+            return new PastAttempt(at, millis, delivered, result, Failures.cut(answer, Failures.MAX_SHORT_ANSWER));
         }
     }
 
@@ -142,7 +142,7 @@ public class OutboxMessage implements Sized {
     public boolean mayHaveArrived() {
         return state == MessageState.UNCERTAIN
                 || (state == MessageState.DISMISSED
-                        && Attempt.Outcome.UNKNOWN.name().equals(attemptOutcome));
+                        && AttemptResult.Outcome.UNKNOWN.name().equals(attemptOutcome));
     }
 
     /** The newest attempt; empty if there is none, if it has succeeded, or if retention has removed it. */
@@ -164,7 +164,7 @@ public class OutboxMessage implements Sized {
      * it must fail because its event's data has been removed.
      */
     boolean mayJoinBatch() {
-        return (result == null || result.equals(Attempt.POSTPONED)) && !receipt.lacksData();
+        return (result == null || result.equals(AttemptResult.POSTPONED)) && !receipt.lacksData();
     }
 
     /** What happened at the last attempt. */
@@ -250,7 +250,7 @@ public class OutboxMessage implements Sized {
         return contracts
                 .find(consumer())
                 .filter(contract -> contract.order() != null && !receipt.lacksData())
-                .flatMap(contract -> contract.findKey(receipt.event().toCloudEvent()));
+                .flatMap(contract -> contract.findKey(receipt.event().toValidEvent()));
     }
 
     /**

@@ -107,10 +107,10 @@ public class OutboxStore {
      * Stores results, makes the next waiting message of each ordering key pending, and leases due messages, in one
      * transaction. It leases only messages whose consumer still has this target, and is not paused.
      */
-    Round storeResultsAndLease(Target target, List<FinishedAttempt> results, Lease lease) {
+    Round storeResultsAndLease(Target target, List<Attempt> attempts, Lease lease) {
         List<ConsumerContract> ofTarget = routes.findConsumersOf(target.name());
         Round round = database.inWriteTransaction(() -> {
-            storeResults(target, results);
+            updates.storeResults(target, attempts);
             Set<String> paused = pauses.findPaused();
             List<ConsumerContract> consumers = ofTarget.stream()
                     .filter(each -> !paused.contains(each.id()))
@@ -120,12 +120,6 @@ public class OutboxStore {
         });
         countSuperseded(target, round.keys.superseded());
         return round;
-    }
-
-    private void storeResults(Target target, List<FinishedAttempt> results) {
-        results.stream()
-                .collect(Collectors.groupingBy(result -> StateChange.after(result, target)))
-                .forEach(updates::storeResults);
     }
 
     private Sequencer.Progress advanceKeys(Target target, List<ConsumerContract> consumers) {
@@ -180,12 +174,12 @@ public class OutboxStore {
      *
      * @param quietTime how long an ordered message still waits after a timeout, because its call may be running
      */
-    void skipBackoff(Target target, Attempt lost, Duration quietTime) {
+    void skipBackoff(Target target, AttemptResult lost, Duration quietTime) {
         for (String consumer : routes.findConsumersWithPending(target.name())) {
             int count;
             do {
                 count = database.inWriteTransaction(
-                        () -> updates.skipBackoff(target.name(), consumer, lost.result(), quietTime, BATCH_SIZE));
+                        () -> updates.skipBackoff(target.name(), consumer, lost.summary(), quietTime, BATCH_SIZE));
             } while (count == BATCH_SIZE);
         }
     }
@@ -232,7 +226,7 @@ public class OutboxStore {
      *
      * @throws IllegalStateException if a message has been leased again, or an operator has decided about it
      */
-    public void confirm(MessageBatch batch, Attempt success, Instant startedAt) {
+    public void confirm(MessageBatch batch, AttemptResult success, Instant startedAt) {
         database.joinAsWriter();
         if (!updates.confirm(batch.finish(success, startedAt, null))) {
             throw new IllegalStateException(
@@ -244,7 +238,7 @@ public class OutboxStore {
      * Ends the attempts whose instance has stored no result in time, because it was killed or cut off. They count as
      * failed attempts, so an event that crashes the JVM waits longer each time.
      */
-    void expireLeases(Target target, Attempt result) {
+    void expireLeases(Target target, AttemptResult result) {
         OffsetDateTime bound = SqlValues.timestamp(poller.boundOf(Range.ofExpiredLeases(target.name())));
         List<OutboxMessage> expired = database.inWriteTransaction(() -> {
             List<UUID> ids =
@@ -252,8 +246,8 @@ public class OutboxStore {
             List<OutboxMessage> found = ids.isEmpty() ? List.of() : messages.findByIdIn(ids);
             for (OutboxMessage message : found) {
                 Instant leasedAt = Objects.requireNonNull(message.dueAt()).minus(leaseDuration(target));
-                FinishedAttempt lost = new FinishedAttempt(message, result, leasedAt, null, null);
-                updates.storeLostAttempt(StateChange.after(lost, target), lost);
+                Attempt lost = new Attempt(message, result, leasedAt, null, null);
+                updates.storeLostAttempt(target, lost);
             }
             return found;
         });

@@ -51,7 +51,7 @@ final class RoundScheduler {
     }
 
     synchronized void fail(Throwable failure) {
-        isFailing = isStuck() && Attempt.withCauses(failure).noneMatch(RoundScheduler::isLackOfConnection);
+        isFailing = isStuck() && Failures.withCauses(failure).noneMatch(RoundScheduler::isLackOfConnection);
         pause = MAX_PAUSE;
     }
 

@@ -1,7 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.outbound.outbox.Attempt.Availability;
-import dev.eventreceipts.outbound.outbox.Attempt.Outcome;
+import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
+import dev.eventreceipts.outbound.outbox.AttemptResult.Outcome;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 
@@ -24,7 +24,7 @@ public interface Sender {
      * Makes one attempt, and returns shortly after the target's timeout at the latest. It may throw an exception only
      * if the target has not processed the messages.
      */
-    Attempt send(MessageBatch batch) throws InterruptedException, ExecutionException;
+    AttemptResult send(MessageBatch batch) throws InterruptedException, ExecutionException;
 
     /** Where the messages go, for operators: a method, a URL or a topic. It must not reveal a secret. */
     String destination();
@@ -48,18 +48,18 @@ public interface Sender {
     }
 
     /** The result of an attempt in which {@link #send} has thrown an exception. */
-    default Attempt resultOfException() {
-        return Attempt.of("not sent", Outcome.NOT_PROCESSED, Availability.UNAVAILABLE);
+    default AttemptResult resultOfException() {
+        return AttemptResult.unreachable("not sent");
     }
 
     /** Returns {@link #resultOfException()}, with the exception as the error that operators see. */
-    default Attempt resultOfException(MessageBatch batch, Throwable failure) {
+    default AttemptResult resultOfException(MessageBatch batch, Throwable failure) {
         return resultOfException().causedBy(failure);
     }
 
     /** The result of an attempt whose instance was killed, or was cut off from the database. */
-    default Attempt resultOfLostAttempt() {
-        return Attempt.of("sent, no result: the receiver was stopped", Outcome.UNKNOWN, Availability.AVAILABLE);
+    default AttemptResult resultOfLostAttempt() {
+        return AttemptResult.of("sent, no result: the receiver was stopped", Outcome.UNKNOWN, Availability.AVAILABLE);
     }
 
     /**

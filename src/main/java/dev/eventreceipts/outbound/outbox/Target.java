@@ -16,4 +16,11 @@ public interface Target {
 
     /** Whether the target may get a message again after an unknown outcome. */
     boolean isIdempotent();
+
+    /** The timeout for operators, such as "10 s" or "1500 ms". */
+    default String timeoutAsText() {
+        return timeout().toMillisPart() == 0
+                ? timeout().toSeconds() + " s"
+                : timeout().toMillis() + " ms";
+    }
 }

@@ -13,9 +13,10 @@
  *       and a target whose {@link CircuitBreaker} is open gets only probes.
  *   <li>{@link OutboxStore} leases that many due messages. They are {@code sending} now, so no other instance sends
  *       them.
- *   <li>A {@link Sender} makes an {@link Attempt} for each message, in one of the target's <em>slots</em>: a target has
- *       as many slots, each with a thread, as its {@code concurrency} allows.
- *   <li>The worker stores the result in its next round. The attempt decides the message's next {@link MessageState}.
+ *   <li>{@link AttemptRunner} makes an {@link Attempt} for each message by calling the {@link Sender}, in one of the
+ *       target's <em>slots</em>: a target has as many slots, each with a thread, as its {@code concurrency} allows.
+ *   <li>The worker stores the result in its next round. That {@link AttemptResult} decides the message's next
+ *       {@link MessageState}.
  * </ol>
  *
  * <pre>

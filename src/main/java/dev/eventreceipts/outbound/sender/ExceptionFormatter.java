@@ -1,6 +1,6 @@
 package dev.eventreceipts.outbound.sender;
 
-import dev.eventreceipts.outbound.outbox.Attempt;
+import dev.eventreceipts.outbound.outbox.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +42,7 @@ final class ExceptionFormatter {
      * event.
      */
     String summarize(Throwable failure) {
-        Throwable root = Attempt.findRootCause(failure);
+        Throwable root = Failures.findRootCause(failure);
         String place = findPlace(root).or(() -> findPlace(failure)).orElse("");
         String cause =
                 root.getClass() == failure.getClass() ? "" : ", caused by " + ClassUtils.getShortName(root.getClass());
@@ -61,15 +61,16 @@ final class ExceptionFormatter {
 
     /**
      * Formats an exception and its causes like a stack trace, without most frames of libraries. Each gets an equal
-     * share of {@link Attempt#MAX_ANSWER}, so that a long message cannot displace the root cause.
+     * share of {@link Failures#MAX_ANSWER}, so that a long message cannot displace the root cause.
      */
     String format(Throwable failure) {
-        List<Throwable> chain = Attempt.withCauses(failure).distinct().collect(Collectors.toCollection(ArrayList::new));
+        List<Throwable> chain =
+                Failures.withCauses(failure).distinct().collect(Collectors.toCollection(ArrayList::new));
         int omitted = Math.max(0, chain.size() - MAX_EXCEPTIONS);
         chain.subList(1, 1 + omitted).clear();
         String gap = omitted == 0 ? "" : "\n... %s more causes".formatted(omitted);
         String separator = "\nCaused by: ";
-        int share = (Attempt.MAX_ANSWER - gap.length()) / chain.size() - separator.length();
+        int share = (Failures.MAX_ANSWER - gap.length()) / chain.size() - separator.length();
         return formatOne(failure, share)
                 + gap
                 + chain.stream()
@@ -80,8 +81,8 @@ final class ExceptionFormatter {
 
     private String formatOne(Throwable failure, int maxLength) {
         String frames = formatFrames(findFramesFromHandler(failure));
-        String message = Attempt.cut(failure.toString(), Math.max(maxLength / 2, maxLength - frames.length()));
-        return Attempt.cut(message + frames, maxLength);
+        String message = Failures.cut(failure.toString(), Math.max(maxLength / 2, maxLength - frames.length()));
+        return Failures.cut(message + frames, maxLength);
     }
 
     private String formatFrames(List<StackTraceElement> frames) {

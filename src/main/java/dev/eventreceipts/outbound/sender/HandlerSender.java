@@ -12,7 +12,8 @@ import dev.eventreceipts.core.ledger.ImmutableReceipt;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.outbound.outbox.Attempt;
+import dev.eventreceipts.outbound.outbox.AttemptResult;
+import dev.eventreceipts.outbound.outbox.Failures;
 import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.OutboxStore;
@@ -48,7 +49,8 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Calls a {@link Handler} once for a batch, in the transaction that marks these messages as confirmed. A handler with
- * {@code NOT_SUPPORTED} runs without a transaction, and the worker confirms its message afterwards, as for a URL.
+ * {@code NOT_SUPPORTED} runs without a transaction, and the worker confirms its message afterwards, as for a URL. A
+ * handler's message is never uncertain: its call is either rolled back, or may be repeated.
  *
  * <p>Each transaction runs on a new thread, so that a call that has timed out can be aborted and its slot reused. If
  * the call ignores the interrupt, it is a {@linkplain HangingCalls hanging call}. Until it returns, the handler is not
@@ -150,7 +152,7 @@ final class HandlerSender implements Sender {
     }
 
     @Override
-    public Attempt send(MessageBatch batch) throws InterruptedException, ExecutionException {
+    public AttemptResult send(MessageBatch batch) throws InterruptedException, ExecutionException {
         if (hanging.holdsBack(batch)) {
             return timedOut("An earlier call has still not returned.");
         }
@@ -163,12 +165,14 @@ final class HandlerSender implements Sender {
         } catch (NonRetryableEventException e) {
             // Only prepare throws this directly. The handler's own exceptions arrive in an ExecutionException.
             return logPermanentFailure(
-                    AttemptResult.NO_LONGER_FITS.toAttempt().withAnswer(Objects.toString(e.getMessage(), "")),
+                    AttemptResult.permanentFailure(Handler.NO_LONGER_FITS)
+                            .withAnswer(Objects.toString(e.getMessage(), "")),
                     batch,
                     e);
         } catch (ExecutionException e) {
             Throwable rejection = findNonRetryableCause(e).orElseThrow(() -> e);
-            return logPermanentFailure(describe(AttemptResult.NON_RETRYABLE, rejection), batch, rejection);
+            AttemptResult result = AttemptResult.permanentFailure(exceptions.summarize(rejection));
+            return logPermanentFailure(result.withAnswer(exceptions.format(rejection)), batch, rejection);
         }
     }
 
@@ -180,7 +184,7 @@ final class HandlerSender implements Sender {
         if (findRetryLater(failure).isPresent()) {
             return Optional.empty();
         }
-        List<Throwable> causes = Attempt.withCauses(Attempt.unwrap(failure)).toList();
+        List<Throwable> causes = Failures.withCauses(Failures.unwrap(failure)).toList();
         // A broad class in noRetryFor, such as RuntimeException, must not turn an outage into failed events.
         Set<Class<? extends Throwable>> listed =
                 causes.stream().anyMatch(HandlerSender::isFailureOfTransaction) ? Set.of() : noRetryFor;
@@ -191,7 +195,7 @@ final class HandlerSender implements Sender {
     }
 
     private static Optional<RetryLaterException> findRetryLater(Throwable failure) {
-        return Attempt.withCauses(failure)
+        return Failures.withCauses(failure)
                 .filter(RetryLaterException.class::isInstance)
                 .map(RetryLaterException.class::cast)
                 .findFirst();
@@ -217,35 +221,31 @@ final class HandlerSender implements Sender {
         // reads them. A listener gets the original, because it locates the fields itself when it binds its record.
         ValidEvent event = handler instanceof EventHandlerRegistry.Bean
                 ? target.eventOf(message, active)
-                : message.receipt().event().toCloudEvent();
+                : message.receipt().event().toValidEvent();
         return new Handler.Input(toReceipt(message), event);
     }
 
-    private Attempt success() {
-        return (confirmsInOwnTransaction() ? AttemptResult.HANDLED : AttemptResult.RETURNED).toAttempt();
+    private AttemptResult success() {
+        return AttemptResult.confirmed(confirmsInOwnTransaction() ? "committed" : "returned");
     }
 
-    private Attempt describe(AttemptResult result, Throwable failure) {
-        return result.toAttempt(exceptions.summarize(failure)).withAnswer(exceptions.format(failure));
-    }
-
-    private Attempt logPermanentFailure(Attempt attempt, MessageBatch batch, Throwable cause) {
+    private AttemptResult logPermanentFailure(AttemptResult result, MessageBatch batch, Throwable cause) {
         if (!batch.isShared()) {
             log.error(
                     "{} cannot process {}. It has failed, and stays so until you retry or dismiss it: {}",
                     target,
                     batch.describe(),
-                    Attempt.toOneLine(
+                    Failures.toOneLine(
                             cause instanceof NonRetryableEventException
                                     ? Objects.toString(cause.getMessage(), "")
                                     : cause.toString()),
                     cause);
         }
-        return attempt;
+        return result;
     }
 
     /** @param first the event for the interceptor. If there is an interceptor, a batch has no other */
-    private Attempt runWithTimeout(MessageBatch batch, Handler.Input first, Handler.Call call)
+    private AttemptResult runWithTimeout(MessageBatch batch, Handler.Input first, Handler.Call call)
             throws InterruptedException, ExecutionException {
         HandlerTransaction transaction = transactions.newTransaction(definition);
         Future<?> result = start(transaction, batch, first, call);
@@ -279,7 +279,7 @@ final class HandlerSender implements Sender {
         return transaction.startThread(() -> batch.run(intercepted));
     }
 
-    private Attempt abort(HandlerTransaction transaction, MessageBatch batch) {
+    private AttemptResult abort(HandlerTransaction transaction, MessageBatch batch) {
         Throwable location = new TimeoutException("The handler was here at its timeout");
         location.setStackTrace(transaction.stackTrace());
         transaction.abort();
@@ -295,16 +295,16 @@ final class HandlerSender implements Sender {
         return failIfLast(batch, timedOut(effect + "\n" + exceptions.format(location)));
     }
 
-    private Attempt timedOut(String answer) {
-        Attempt attempt =
-                AttemptResult.HANDLER_TIMED_OUT.toAttempt(target.timeout()).withAnswer(answer);
-        return confirmsInOwnTransaction() ? attempt : attempt.asAbandoned();
+    private AttemptResult timedOut(String answer) {
+        AttemptResult result = AttemptResult.unreachable("No answer within " + target.timeoutAsText())
+                .withAnswer(answer);
+        return confirmsInOwnTransaction() ? result : result.asAbandoned();
     }
 
     /** Makes a failure permanent if the message has had its {@code maxAttempts}. A failed batch is not an attempt. */
-    private Attempt failIfLast(MessageBatch batch, Attempt failure) {
+    private AttemptResult failIfLast(MessageBatch batch, AttemptResult failure) {
         boolean isLast = !batch.isShared() && batch.single().message().attempts() >= maxAttempts;
-        return isLast ? failure.withOutcome(Attempt.Outcome.PERMANENT_FAILURE) : failure;
+        return isLast ? failure.withOutcome(AttemptResult.Outcome.PERMANENT_FAILURE) : failure;
     }
 
     /**
@@ -352,23 +352,24 @@ final class HandlerSender implements Sender {
     }
 
     @Override
-    public Attempt resultOfException() {
-        return AttemptResult.HANDLER_FAILED.toAttempt("an exception that cannot be read");
+    public AttemptResult resultOfException() {
+        return AttemptResult.notProcessed("an exception that cannot be read");
     }
 
     @Override
-    public Attempt resultOfException(MessageBatch batch, Throwable failure) {
+    public AttemptResult resultOfException(MessageBatch batch, Throwable failure) {
         Optional<RetryLaterException> busy = findRetryLater(failure);
         if (busy.isPresent()) {
-            return Attempt.postponed(busy.get().delay()).withAnswer(exceptions.format(busy.get()));
+            return AttemptResult.postponed(busy.get().delay()).withAnswer(exceptions.format(busy.get()));
         }
-        Throwable thrown = Attempt.unwrap(failure);
-        Attempt attempt = describe(AttemptResult.HANDLER_FAILED, thrown);
-        if (Attempt.findRootCause(failure) instanceof UnexpectedRollbackException) {
-            attempt = attempt.withAnswer(CAUGHT_ROLLBACK);
+        Throwable thrown = Failures.unwrap(failure);
+        AttemptResult result =
+                AttemptResult.notProcessed(exceptions.summarize(thrown)).withAnswer(exceptions.format(thrown));
+        if (Failures.findRootCause(failure) instanceof UnexpectedRollbackException) {
+            result = result.withAnswer(CAUGHT_ROLLBACK);
         }
         boolean lackedConnection = confirmsInOwnTransaction() && thrown instanceof CannotCreateTransactionException;
-        return lackedConnection ? attempt : failIfLast(batch, attempt);
+        return lackedConnection ? result : failIfLast(batch, result);
     }
 
     @Override
@@ -380,8 +381,8 @@ final class HandlerSender implements Sender {
     }
 
     @Override
-    public Attempt resultOfLostAttempt() {
-        return AttemptResult.HANDLER_LOST.toAttempt();
+    public AttemptResult resultOfLostAttempt() {
+        return AttemptResult.notProcessed("called, no result: the receiver was stopped");
     }
 
     private void logFailureAfterCommit(MessageBatch batch, ExecutionException failure) {

@@ -1,8 +1,8 @@
 package dev.eventreceipts.outbound.sender;
 
-import dev.eventreceipts.outbound.outbox.Attempt;
-import dev.eventreceipts.outbound.outbox.Attempt.Availability;
-import dev.eventreceipts.outbound.outbox.Attempt.Outcome;
+import dev.eventreceipts.outbound.outbox.AttemptResult;
+import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
+import dev.eventreceipts.outbound.outbox.AttemptResult.Outcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
@@ -38,13 +38,13 @@ final class HttpResponseClassifier {
     private HttpResponseClassifier() {}
 
     /** @param retryAfter the value of the header {@code Retry-After} */
-    static Attempt toAttempt(int status, @Nullable String retryAfter, Instant now) {
+    static AttemptResult toResult(int status, @Nullable String retryAfter, Instant now) {
         var availability = UNAVAILABLE_STATUSES.contains(status) ? Availability.UNAVAILABLE : Availability.AVAILABLE;
         long seconds = retryAfter == null ? 0 : parseRetryAfter(retryAfter, now);
-        return new Attempt(
+        return new AttemptResult(
                 outcomeOf(status),
                 availability,
-                Attempt.resultOf(status),
+                AttemptResult.summaryOf(status),
                 status,
                 "",
                 Duration.ofSeconds(seconds),
@@ -68,8 +68,8 @@ final class HttpResponseClassifier {
      * Makes a possible signature error retryable, for {@code forward-to}. A webhook handler rejects signatures while
      * its secret is being rotated, and relies on a retry.
      */
-    static Attempt retryRejectedSignature(Attempt attempt) {
-        return SIGNATURE_STATUSES.contains(attempt.status()) ? attempt.withOutcome(Outcome.NOT_PROCESSED) : attempt;
+    static AttemptResult retryRejectedSignature(AttemptResult result) {
+        return SIGNATURE_STATUSES.contains(result.status()) ? result.withOutcome(Outcome.NOT_PROCESSED) : result;
     }
 
     /** The header has seconds or a date (RFC 9110 section 10.2.3). Returns seconds, and 0 if the value is invalid. */

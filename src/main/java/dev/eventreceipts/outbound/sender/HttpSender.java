@@ -10,7 +10,8 @@ import dev.eventreceipts.core.provider.OutgoingWebhook;
 import dev.eventreceipts.core.provider.StandardWebhooks;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.trace.EventSpan;
-import dev.eventreceipts.outbound.outbox.Attempt;
+import dev.eventreceipts.outbound.outbox.AttemptResult;
+import dev.eventreceipts.outbound.outbox.Failures;
 import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.Sender;
@@ -68,6 +69,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class HttpSender implements Sender {
 
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+    private static final String NOT_FORWARDED = "not sent: the event cannot be forwarded";
 
     /** How much of an error response is read. That is enough for the end of a long stack trace. */
     private static final int MAX_ERROR_BYTES = 65_536;
@@ -177,7 +179,7 @@ final class HttpSender implements Sender {
     }
 
     @Override
-    public Attempt send(MessageBatch batch) {
+    public AttemptResult send(MessageBatch batch) {
         OutboxMessage message = batch.single().message();
         EventSpan span = batch.single().span();
         if (forwarder == null) {
@@ -190,20 +192,19 @@ final class HttpSender implements Sender {
         return forward(forwarder, message, span);
     }
 
-    private Attempt forward(Forwarder forwarder, OutboxMessage message, EventSpan span) {
+    private AttemptResult forward(Forwarder forwarder, OutboxMessage message, EventSpan span) {
         OutgoingWebhook webhook;
         try {
             webhook = forwarder.toRequest(message);
         } catch (IllegalArgumentException e) {
-            return AttemptResult.NOT_FORWARDED.toAttempt().causedBy(e);
+            return AttemptResult.permanentFailure(NOT_FORWARDED).causedBy(e);
         }
         HttpPost request;
         try {
             request = new HttpPost(new URI(webhook.urlWithQuery()));
         } catch (URISyntaxException e) {
             // The exception's message is omitted: it quotes the URL, which may hold a secret.
-            return AttemptResult.NOT_FORWARDED
-                    .toAttempt()
+            return AttemptResult.permanentFailure(NOT_FORWARDED)
                     .withAnswer("The address is not a valid URL: " + e.getReason());
         }
         webhook.allHeaders().forEach(header -> request.addHeader(header.name(), header.value()));
@@ -211,7 +212,8 @@ final class HttpSender implements Sender {
     }
 
     /** @param secrets are hidden in the response, like the values of the target's headers */
-    private Attempt send(HttpPost request, byte[] body, List<String> secrets, OutboxMessage message, EventSpan span) {
+    private AttemptResult send(
+            HttpPost request, byte[] body, List<String> secrets, OutboxMessage message, EventSpan span) {
         if (!request.containsHeader(IDEMPOTENCY_KEY)) { // Keep a header that the provider has set, as GitLab does.
             request.addHeader(IDEMPOTENCY_KEY, "\"" + message.idempotencyKey() + "\"");
         }
@@ -229,7 +231,7 @@ final class HttpSender implements Sender {
         return execute(request, body, hidden);
     }
 
-    private Attempt execute(HttpPost request, byte[] body, List<String> hidden) {
+    private AttemptResult execute(HttpPost request, byte[] body, List<String> hidden) {
         // Track whether the client has begun to write the body. Until then, the target cannot have processed the
         // message.
         AtomicBoolean isSent = new AtomicBoolean();
@@ -246,12 +248,13 @@ final class HttpSender implements Sender {
             return client.execute(
                     request,
                     response -> isSent.get()
-                            ? toAttempt(response).withAnswer(TargetHeaders.hideIn(readBeginning(response), hidden))
-                            : AttemptResult.PROXY_REJECTED.toAttempt(response.getCode()));
+                            ? toResult(response).withAnswer(TargetHeaders.hideIn(readBeginning(response), hidden))
+                            : AttemptResult.unreachable("not sent: the proxy answered " + response.getCode()));
         } catch (IOException | RuntimeException | Error e) {
             boolean hasTimedOut = timer.isDone() || e instanceof InterruptedIOException;
-            Attempt attempt = isSent.get() ? failureAfterSending(e, hasTimedOut) : failureBeforeSending(e, hasTimedOut);
-            return attempt.withAnswer(TargetHeaders.hideIn(attempt.answer(), hidden));
+            AttemptResult result =
+                    isSent.get() ? failureAfterSending(e, hasTimedOut) : failureBeforeSending(e, hasTimedOut);
+            return result.withAnswer(TargetHeaders.hideIn(result.answer(), hidden));
         } finally {
             timer.cancel(false);
             RESPONSE.remove();
@@ -272,41 +275,41 @@ final class HttpSender implements Sender {
         return request;
     }
 
-    private Attempt failureBeforeSending(Throwable failure, boolean hasTimedOut) {
+    private AttemptResult failureBeforeSending(Throwable failure, boolean hasTimedOut) {
         if (hasTimedOut) {
-            return AttemptResult.CONNECTION_TIMED_OUT.toAttempt(target.timeout());
+            return AttemptResult.unreachable("No connection within " + target.timeoutAsText());
         }
-        AttemptResult result = AttemptResult.NO_CONNECTION;
+        String cause = "no connection";
         if (failure instanceof UnknownHostException) {
-            result = AttemptResult.UNKNOWN_HOST;
+            cause = "unknown host";
         } else if (failure instanceof SSLException) {
-            result = AttemptResult.TLS_FAILED;
+            cause = "TLS failed";
         }
-        return result.toAttempt().causedBy(failure);
+        return AttemptResult.unreachable("not sent: " + cause).causedBy(failure);
     }
 
-    private Attempt failureAfterSending(Throwable failure, boolean hasTimedOut) {
+    private AttemptResult failureAfterSending(Throwable failure, boolean hasTimedOut) {
         HttpResponse response = RESPONSE.get();
         if (response != null && response.getCode() >= 200) {
-            return toAttempt(response);
+            return toResult(response);
         }
         return hasTimedOut
-                ? AttemptResult.ANSWER_TIMED_OUT.toAttempt(target.timeout())
-                : AttemptResult.NO_ANSWER.toAttempt().causedBy(failure);
+                ? AttemptResult.unanswered("No answer within " + target.timeoutAsText())
+                : AttemptResult.unanswered("sent, no answer").causedBy(failure);
     }
 
     private static String readBeginning(ClassicHttpResponse response) throws IOException {
-        int limit = response.getCode() < 300 ? Attempt.MAX_SHORT_ANSWER : MAX_ERROR_BYTES;
+        int limit = response.getCode() < 300 ? Failures.MAX_SHORT_ANSWER : MAX_ERROR_BYTES;
         HttpEntity body = response.getEntity();
         byte[] bytes = body == null ? new byte[0] : body.getContent().readNBytes(limit);
-        return new String(bytes, StandardCharsets.UTF_8) + (bytes.length == limit ? Attempt.CUT_MARK : "");
+        return new String(bytes, StandardCharsets.UTF_8) + (bytes.length == limit ? Failures.CUT_MARK : "");
     }
 
-    private Attempt toAttempt(HttpResponse response) {
+    private AttemptResult toResult(HttpResponse response) {
         var retryAfter = response.getFirstHeader(HttpHeaders.RETRY_AFTER);
-        Attempt attempt = HttpResponseClassifier.toAttempt(
+        AttemptResult result = HttpResponseClassifier.toResult(
                 response.getCode(), retryAfter == null ? null : retryAfter.getValue(), clock.instant());
-        return forwarder == null ? attempt : HttpResponseClassifier.retryRejectedSignature(attempt);
+        return forwarder == null ? result : HttpResponseClassifier.retryRejectedSignature(result);
     }
 
     private Delivery toDelivery(OutboxMessage message) {

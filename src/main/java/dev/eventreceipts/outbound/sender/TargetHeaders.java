@@ -1,6 +1,6 @@
 package dev.eventreceipts.outbound.sender;
 
-import dev.eventreceipts.outbound.outbox.Attempt;
+import dev.eventreceipts.outbound.outbox.Failures;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -86,7 +86,7 @@ final class TargetHeaders {
                 .filter(secret -> secret.length() >= MIN_HIDDEN_LENGTH)
                 .sorted(Comparator.comparing(String::length).reversed())
                 .toList();
-        String mark = text.endsWith(Attempt.CUT_MARK) ? Attempt.CUT_MARK : "";
+        String mark = text.endsWith(Failures.CUT_MARK) ? Failures.CUT_MARK : "";
         String answer = text.substring(0, text.length() - mark.length());
         for (String secret : secrets) {
             answer = answer.replace(secret, HIDDEN);

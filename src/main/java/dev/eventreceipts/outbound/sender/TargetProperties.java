@@ -302,7 +302,7 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
          */
         ValidEvent eventOf(OutboxMessage message, Contracts contracts) {
             StoredReceipt receipt = message.receipt();
-            ValidEvent original = receipt.event().toCloudEvent();
+            ValidEvent original = receipt.event().toValidEvent();
             return contracts
                     .find(message.consumer())
                     .filter(contract -> send != Body.ORIGINAL)

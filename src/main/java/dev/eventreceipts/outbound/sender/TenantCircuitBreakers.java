@@ -1,7 +1,7 @@
 package dev.eventreceipts.outbound.sender;
 
-import dev.eventreceipts.outbound.outbox.Attempt;
-import dev.eventreceipts.outbound.outbox.Attempt.Availability;
+import dev.eventreceipts.outbound.outbox.AttemptResult;
+import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -35,13 +35,13 @@ final class TenantCircuitBreakers {
         this.clock = clock;
     }
 
-    Attempt send(String tenant, Supplier<Attempt> request) {
+    AttemptResult send(String tenant, Supplier<AttemptResult> request) {
         if (!mayRequest(tenant)) {
-            return AttemptResult.TENANT_UNAVAILABLE.toAttempt();
+            return AttemptResult.notProcessed("not sent: the tenant's URL is unavailable");
         }
-        Attempt attempt = request.get();
-        requestEnded(tenant, attempt.availability());
-        return attempt.withTargetAvailable();
+        AttemptResult result = request.get();
+        requestEnded(tenant, result.availability());
+        return result.withTargetAvailable();
     }
 
     private synchronized boolean mayRequest(String tenant) {

@@ -5,7 +5,7 @@ import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.trace.EventSpan;
-import dev.eventreceipts.outbound.outbox.Attempt;
+import dev.eventreceipts.outbound.outbox.AttemptResult;
 import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.Sender;
@@ -67,7 +67,7 @@ final class TopicSender implements Sender {
     }
 
     @Override
-    public Attempt send(MessageBatch batch) throws InterruptedException {
+    public AttemptResult send(MessageBatch batch) throws InterruptedException {
         OutboxMessage message = batch.single().message();
         EventSpan span = batch.single().span();
         ValidEvent event = target.eventOf(message, contracts.current());
@@ -81,13 +81,15 @@ final class TopicSender implements Sender {
             // The factory returns one shared producer. It is not created at startup,
             // because that fails while no broker's name resolves.
             producers.createProducer().send(record).get(target.timeout().toMillis(), TimeUnit.MILLISECONDS);
-            return AttemptResult.STORED.toAttempt();
+            return AttemptResult.confirmed("stored");
         } catch (TimeoutException e) {
-            return AttemptResult.ANSWER_TIMED_OUT.toAttempt(target.timeout());
+            return AttemptResult.unanswered("No answer within " + target.timeoutAsText());
         } catch (ExecutionException e) {
             boolean isTooLarge = e.getCause() instanceof RecordTooLargeException;
-            AttemptResult result = isTooLarge ? AttemptResult.TOO_LARGE : AttemptResult.NOT_CONFIRMED_BY_KAFKA;
-            return result.toAttempt().causedBy(e);
+            AttemptResult result = isTooLarge
+                    ? AttemptResult.permanentFailure("too large for the topic")
+                    : AttemptResult.unanswered("not acknowledged by Kafka");
+            return result.causedBy(e);
         }
     }
 

@@ -256,7 +256,7 @@ class LedgerIntegrationTests {
             assertThat(JSON.writeValueAsString(stored))
                     .isEqualTo(JSON.writeValueAsString(third.receipts().get(0).receipt()));
             assertThat(stored.event().data()).asString(StandardCharsets.UTF_8).contains("paid");
-            assertThat(stored.event().toCloudEvent().json())
+            assertThat(stored.event().toValidEvent().json())
                     .isEqualTo(paid(id).event().json());
         }
 

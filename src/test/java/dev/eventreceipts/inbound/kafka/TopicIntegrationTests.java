@@ -247,7 +247,7 @@ class TopicIntegrationTests {
                                         .findById(idOf(awaitOne("/receipts", recorded)))
                                         .orElseThrow()
                                         .event()
-                                        .toCloudEvent(),
+                                        .toValidEvent(),
                                 "shop")));
 
         assertThat(inputs).allSatisfy(input -> assertThat(input.recordKey()).isEqualTo(key));

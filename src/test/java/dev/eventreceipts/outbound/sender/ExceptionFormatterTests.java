@@ -2,7 +2,7 @@ package dev.eventreceipts.outbound.sender;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.outbound.outbox.Attempt;
+import dev.eventreceipts.outbound.outbox.Failures;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
@@ -60,7 +60,7 @@ class ExceptionFormatterTests {
         }
 
         assertThat(formatter.format(failure))
-                .hasSizeLessThanOrEqualTo(Attempt.MAX_ANSWER)
+                .hasSizeLessThanOrEqualTo(Failures.MAX_ANSWER)
                 .containsSubsequence(
                         "x […]\n    at ", "... 17 more causes", "Caused by: java.io.IOException: the disk is full");
     }

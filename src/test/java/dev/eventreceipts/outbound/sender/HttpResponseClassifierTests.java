@@ -2,8 +2,8 @@ package dev.eventreceipts.outbound.sender;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.outbound.outbox.Attempt;
-import dev.eventreceipts.outbound.outbox.Attempt.Availability;
+import dev.eventreceipts.outbound.outbox.AttemptResult;
+import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -31,24 +31,24 @@ class HttpResponseClassifierTests {
         "503, pending, uncertain",
     })
     void statusDecidesTheState(int status, String idempotent, String other) {
-        Attempt attempt = HttpResponseClassifier.toAttempt(status, null, NOW);
-        assertThat(attempt.nextState(1, true)).hasToString(idempotent);
-        assertThat(attempt.nextState(1, false)).hasToString(other);
+        AttemptResult result = HttpResponseClassifier.toResult(status, null, NOW);
+        assertThat(result.nextState(1, true)).hasToString(idempotent);
+        assertThat(result.nextState(1, false)).hasToString(other);
     }
 
     @ParameterizedTest
     @CsvSource({"400, pending", "401, pending", "403, pending", "410, failed", "422, failed"})
     void forwardedRequestIsRetriedForALimitedTimeIfItsSignatureMayBeTheCause(int status, String state) {
-        Attempt attempt =
-                HttpResponseClassifier.retryRejectedSignature(HttpResponseClassifier.toAttempt(status, null, NOW));
+        AttemptResult result =
+                HttpResponseClassifier.retryRejectedSignature(HttpResponseClassifier.toResult(status, null, NOW));
 
-        assertThat(attempt.nextState(74, false)).hasToString(state);
-        assertThat(attempt.nextState(75, true)).hasToString("failed");
+        assertThat(result.nextState(74, false)).hasToString(state);
+        assertThat(result.nextState(75, true)).hasToString("failed");
     }
 
     @Test
     void notFoundIsNotRetriedForever() {
-        assertThat(HttpResponseClassifier.toAttempt(404, null, NOW).nextState(75, true))
+        assertThat(HttpResponseClassifier.toResult(404, null, NOW).nextState(75, true))
                 .hasToString("failed");
     }
 
@@ -63,7 +63,7 @@ class HttpResponseClassifierTests {
         "504, UNAVAILABLE"
     })
     void statusSaysWhetherTheTargetIsUnavailable(int status, Availability availability) {
-        assertThat(HttpResponseClassifier.toAttempt(status, null, NOW).availability())
+        assertThat(HttpResponseClassifier.toResult(status, null, NOW).availability())
                 .isEqualTo(availability);
     }
 
@@ -80,7 +80,7 @@ class HttpResponseClassifierTests {
         ", 1",
     })
     void retryAfterDelaysTheNextAttempt(@Nullable String retryAfter, int seconds) {
-        assertThat(HttpResponseClassifier.toAttempt(503, retryAfter, NOW).delay(1))
+        assertThat(HttpResponseClassifier.toResult(503, retryAfter, NOW).delay(1))
                 .isBetween(Duration.ofMillis(800L * seconds), Duration.ofMillis(1200L * seconds));
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
 import dev.eventreceipts.autoconfigure.SettingsBinder;
-import dev.eventreceipts.outbound.outbox.Attempt;
+import dev.eventreceipts.outbound.outbox.Failures;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
 import java.time.Duration;
 import java.util.List;
@@ -106,7 +106,7 @@ class TargetPropertiesTests {
 
     @Test
     void answerThatIsCutWithinAHeadersValueHidesItsBeginning() {
-        assertThat(TargetHeaders.hideIn("got 8HqZ3vLm" + Attempt.CUT_MARK, List.of("Bearer 8HqZ3vLm0w8HqZ")))
-                .isEqualTo("got ***" + Attempt.CUT_MARK);
+        assertThat(TargetHeaders.hideIn("got 8HqZ3vLm" + Failures.CUT_MARK, List.of("Bearer 8HqZ3vLm0w8HqZ")))
+                .isEqualTo("got ***" + Failures.CUT_MARK);
     }
 }

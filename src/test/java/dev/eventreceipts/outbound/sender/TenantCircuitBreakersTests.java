@@ -2,8 +2,8 @@ package dev.eventreceipts.outbound.sender;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.outbound.outbox.Attempt;
-import dev.eventreceipts.outbound.outbox.Attempt.Availability;
+import dev.eventreceipts.outbound.outbox.AttemptResult;
+import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,16 +14,16 @@ class TenantCircuitBreakersTests {
     private Instant now = Instant.parse("2026-10-21T07:26:00Z");
     private final TenantCircuitBreakers breakers = new TenantCircuitBreakers(Duration.ofSeconds(10), () -> now);
 
-    private Attempt send(String tenant, int status) {
-        return breakers.send(tenant, () -> HttpResponseClassifier.toAttempt(status, null, now));
+    private AttemptResult send(String tenant, int status) {
+        return breakers.send(tenant, () -> HttpResponseClassifier.toResult(status, null, now));
     }
 
     @BeforeEach
     void openTheBreakerOfOneTenant() {
         for (int i = 0; i < 5; i++) {
             assertThat(send("down", 503))
-                    .returns(503, Attempt::status)
-                    .returns(Availability.AVAILABLE, Attempt::availability);
+                    .returns(503, AttemptResult::status)
+                    .returns(Availability.AVAILABLE, AttemptResult::availability);
         }
     }
 
@@ -37,10 +37,10 @@ class TenantCircuitBreakersTests {
     void oneProbeRunsAtATimeAndItsSuccessClosesTheBreaker() {
         now = now.plusSeconds(5);
 
-        Attempt probe = breakers.send("down", () -> {
+        AttemptResult probe = breakers.send("down", () -> {
             now = now.plusSeconds(9);
             assertThat(send("down", 200).status()).isNull();
-            return HttpResponseClassifier.toAttempt(200, null, now);
+            return HttpResponseClassifier.toResult(200, null, now);
         });
 
         assertThat(probe.status()).isEqualTo(200);

@@ -2,18 +2,19 @@ package dev.eventreceipts.outbound.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.outbound.outbox.Attempt.Availability;
-import dev.eventreceipts.outbound.outbox.Attempt.Outcome;
+import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
+import dev.eventreceipts.outbound.outbox.AttemptResult.Outcome;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class AttemptTests {
+class AttemptResultTests {
 
-    private static final Attempt NO_ANSWER = Attempt.of("no answer", Outcome.UNKNOWN, Availability.UNAVAILABLE);
-    private static final Attempt NO_CONNECTION =
-            Attempt.of("no connection", Outcome.NOT_PROCESSED, Availability.UNAVAILABLE);
+    private static final AttemptResult NO_ANSWER =
+            AttemptResult.of("no answer", Outcome.UNKNOWN, Availability.UNAVAILABLE);
+    private static final AttemptResult NO_CONNECTION =
+            AttemptResult.of("no connection", Outcome.NOT_PROCESSED, Availability.UNAVAILABLE);
 
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 5", "3, 30", "4, 120", "5, 600", "6, 1800", "7, 3600", "74, 3600"})

@@ -1,0 +1,185 @@
+package dev.eventreceipts.outbound.outbox;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What is known after one attempt to send a message, and what follows from it: the message's next state, and how long
+ * it waits.
+ *
+ * @param outcome what the attempt says about the message
+ * @param availability what the attempt says about the target
+ * @param summary how the attempt ended, in words. Operators see it as the message's {@code result}, and failed messages
+ *     are grouped by it, so it has no details of one event
+ * @param status of the target's HTTP response; null if there is none
+ * @param answer the body of the response, or the exception
+ * @param retryAfter how long the target wants no further attempt; zero if it does not say
+ * @param isAbandoned whether a listener without a transaction has timed out, so that nothing stops its effects
+ */
+public record AttemptResult(
+        Outcome outcome,
+        Availability availability,
+        String summary,
+        @Nullable Integer status,
+        String answer,
+        Duration retryAfter,
+        boolean isAbandoned) {
+
+    /** The summary of an attempt that has ended in a {@link dev.eventreceipts.RetryLaterException}. */
+    static final String POSTPONED = "postponed: another system is busy";
+
+    /**
+     * After this many attempts, a message with an unknown outcome becomes uncertain even if the target is idempotent. A
+     * message that is answered with one of the {@link #POSSIBLY_FINAL_STATUSES} fails.
+     */
+    private static final int MAX_ATTEMPTS = 75;
+
+    /**
+     * HTTP statuses that may be temporary, during a deployment or the rotation of a secret, but may also be permanent.
+     * Their retries are therefore limited to {@link #MAX_ATTEMPTS}.
+     */
+    private static final Set<Integer> POSSIBLY_FINAL_STATUSES = Set.of(400, 401, 403, 404);
+
+    /** The backoff: seconds until the next attempt, by the number of attempts so far. The last value repeats. */
+    private static final List<Integer> DELAY_SECONDS = List.of(1, 5, 30, 120, 600, 1800, 3600);
+
+    public enum Outcome {
+        /** The target has processed the message. */
+        CONFIRMED,
+        /** The target has not seen the message, or wants it later. */
+        NOT_PROCESSED,
+        /** The target does not accept this message, and a retry would not help. */
+        PERMANENT_FAILURE,
+        /** The target may have processed the message or not. */
+        UNKNOWN
+    }
+
+    public enum Availability {
+        /** Nothing suggests that other messages would fail too. */
+        AVAILABLE,
+        /** The target gave no answer, or said that it accepts no messages now. */
+        UNAVAILABLE
+    }
+
+    /** Creates a result that has no HTTP status, response body or exception text. */
+    public static AttemptResult of(String summary, Outcome outcome, Availability availability) {
+        return new AttemptResult(outcome, availability, summary, null, "", Duration.ZERO, false);
+    }
+
+    public static AttemptResult confirmed(String summary) {
+        return of(summary, Outcome.CONFIRMED, Availability.AVAILABLE);
+    }
+
+    /** The message fails without a retry. */
+    public static AttemptResult permanentFailure(String summary) {
+        return of(summary, Outcome.PERMANENT_FAILURE, Availability.AVAILABLE);
+    }
+
+    /** The message is retried, and nothing suggests that others would fail too. */
+    public static AttemptResult notProcessed(String summary) {
+        return of(summary, Outcome.NOT_PROCESSED, Availability.AVAILABLE);
+    }
+
+    /** The target was not reached, so the message is retried. */
+    public static AttemptResult unreachable(String summary) {
+        return of(summary, Outcome.NOT_PROCESSED, Availability.UNAVAILABLE);
+    }
+
+    /** The message was sent, but the target has not said what became of it. */
+    public static AttemptResult unanswered(String summary) {
+        return of(summary, Outcome.UNKNOWN, Availability.UNAVAILABLE);
+    }
+
+    public static AttemptResult postponed(Duration delay) {
+        return new AttemptResult(Outcome.NOT_PROCESSED, Availability.UNAVAILABLE, POSTPONED, null, "", delay, false);
+    }
+
+    /** The summary of an attempt that has got this HTTP status. */
+    public static String summaryOf(int status) {
+        return "status " + status;
+    }
+
+    /** Whether a stored summary says that the target works, but wants fewer messages. */
+    static boolean meansBusy(String summary) {
+        return POSTPONED.equals(summary) || summaryOf(429).equals(summary);
+    }
+
+    boolean isPostponed() {
+        return POSTPONED.equals(summary);
+    }
+
+    boolean isConfirmed() {
+        return outcome == Outcome.CONFIRMED;
+    }
+
+    /** Whether the target may still be working on the message. */
+    boolean mayStillRun() {
+        return isAbandoned || (outcome == Outcome.UNKNOWN && !isReportedError(status));
+    }
+
+    /**
+     * Whether the target itself reports that its processing has ended in an error. Other statuses, such as 504, may
+     * come from a proxy while the target is still working.
+     */
+    private static boolean isReportedError(@Nullable Integer status) {
+        return status != null && (status == 500 || status == 503);
+    }
+
+    /** Returns a copy with this answer, which is shortened if it is long. */
+    public AttemptResult withAnswer(String fullAnswer) {
+        return new AttemptResult(
+                outcome, availability, summary, status, Failures.limitAnswer(fullAnswer), retryAfter, isAbandoned);
+    }
+
+    public AttemptResult asAbandoned() {
+        return new AttemptResult(outcome, availability, summary, status, answer, retryAfter, true);
+    }
+
+    public AttemptResult withOutcome(Outcome other) {
+        return new AttemptResult(other, availability, summary, status, answer, retryAfter, isAbandoned);
+    }
+
+    /** Returns a copy that reports the target as available, for a failure that says nothing about other messages. */
+    public AttemptResult withTargetAvailable() {
+        return new AttemptResult(outcome, Availability.AVAILABLE, summary, status, answer, retryAfter, isAbandoned);
+    }
+
+    /** Takes the root cause's message as the answer. The messages of outer exceptions mostly repeat class names. */
+    public AttemptResult causedBy(Throwable failure) {
+        return withAnswer(Objects.toString(Failures.findRootCause(failure).getMessage(), ""));
+    }
+
+    /**
+     * The state of the message after this attempt.
+     *
+     * @param attempts how many attempts the message has had, including this one
+     * @param isIdempotent whether the target may get the message again after an unknown outcome
+     */
+    public MessageState nextState(int attempts, boolean isIdempotent) {
+        boolean mayBeFinal = status != null && POSSIBLY_FINAL_STATUSES.contains(status);
+        return switch (outcome) {
+            case CONFIRMED -> MessageState.CONFIRMED;
+            case NOT_PROCESSED -> mayBeFinal && attempts >= MAX_ATTEMPTS ? MessageState.FAILED : MessageState.PENDING;
+            case PERMANENT_FAILURE -> MessageState.FAILED;
+            case UNKNOWN -> isIdempotent && attempts < MAX_ATTEMPTS ? MessageState.PENDING : MessageState.UNCERTAIN;
+        };
+    }
+
+    /**
+     * How long the message waits if it is pending. Jitter spreads the retries of messages that failed together.
+     * {@code Retry-After} can only make the delay longer, so that a short downtime does not use up all attempts. A
+     * listener that postpones a message chooses the exact delay.
+     */
+    public Duration delay(int attempts) {
+        if (isPostponed()) {
+            return retryAfter;
+        }
+        int seconds = DELAY_SECONDS.get(Math.min(attempts, DELAY_SECONDS.size()) - 1);
+        long millis = (long) (1000 * seconds * ThreadLocalRandom.current().nextDouble(0.8, 1.2));
+        return Duration.ofMillis(Math.max(millis, retryAfter.toMillis()));
+    }
+}
