@@ -7,7 +7,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.ToLongBiFunction;
 import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -31,29 +33,60 @@ record Contender(Databases databases, String database, ProcessHandle process, in
             select coalesce(sum(calls), 0) from pg_stat_statements join pg_database on dbid = oid
             where datname = ? and query !~* '^(begin|commit)$|from payment'""";
 
-    /**
-     * Sends events as fast as 32 connections allow.
-     *
-     * @return answers a second and rows a second; then for each event the statements, and the microseconds of processor
-     *     time in the application and in PostgreSQL
-     */
+    /** What a burst measures. The statements, the processor time and the growth of the database are for each event. */
+    static final List<String> FIGURES =
+            List.of("answers/s", "rows/s", "statements", "own µs", "database µs", "JIT %", "bytes");
+
+    /** Repeats work until the JIT compilers have taken less than a tenth of the processor time twice in a row. */
+    void warmUp(Callable<?> work) throws Exception {
+        for (int quietRounds = 0; quietRounds < 2; ) {
+            double[] before = readCounters();
+            work.call();
+            double percent = percentOfJit(before, readCounters());
+            System.out.printf("warm-up of %s: the JIT takes %.0f %%%n", database, percent);
+            quietRounds = percent < 10 ? quietRounds + 1 : 0;
+        }
+    }
+
+    private static double percentOfJit(double[] before, double[] after) {
+        return 100 * (after[3] - before[3]) / (after[1] - before[1]);
+    }
+
+    /** Sends webhooks as fast as 32 connections allow, and returns the {@link #FIGURES}. */
     double[] measureBurst(int count, int customers) throws Exception {
-        List<Webhook> webhooks = Webhook.create(path, count, customers);
-        double[] before = readCounters();
         long lastRow = lastRow();
-        Map<String, Instant> sentAt = Provider.send(port, webhooks, 32, Duration.ZERO);
+        return measure(
+                Webhook.create(path, count, customers),
+                200,
+                ids -> Collections.max(awaitRows(Map.of(this, lastRow), ids).values()));
+    }
+
+    /** Like {@link #measureBurst}, for CloudEvents that are only recorded. Their responses follow their commits. */
+    double[] measureCloudEvents(int count, boolean areDuplicates) throws Exception {
+        List<Webhook> events = Webhook.createCloudEvents(count);
+        double[] first = measure(events, 201, ids -> Instant.now());
+        return areDuplicates ? measure(events, 200, ids -> Instant.now()) : first;
+    }
+
+    private double[] measure(List<Webhook> requests, int status, Function<Set<String>, Instant> awaitLastCommit)
+            throws Exception {
+        double[] before = readCounters();
+        Map<String, Instant> sentAt = Provider.send(port, requests, 32, Duration.ZERO, status);
         Instant answered = Instant.now();
-        Instant committed = Collections.max(
-                awaitRows(Map.of(this, lastRow), sentAt.keySet()).values());
+        Instant committed = awaitLastCommit.apply(sentAt.keySet());
         double[] after = readCounters();
         jdbc().sql("vacuum analyze").update(); // now, and not while another contender is measured
+
         Instant start = Collections.min(sentAt.values());
+        int count = requests.size();
         return new double[] {
             count / secondsBetween(start, answered),
             count / secondsBetween(start, committed),
             (after[0] - before[0]) / count,
             (after[1] - before[1]) * 1e6 / count,
-            (after[2] - before[2]) * 1e6 / count
+            (after[2] - before[2]) * 1e6 / count,
+            percentOfJit(before, after),
+            (after[4] - before[4]) / count
         };
     }
 
@@ -61,7 +94,7 @@ record Contender(Databases databases, String database, ProcessHandle process, in
     List<Double> measureLatencies(int count, int customers) throws Exception {
         List<Webhook> webhooks = Webhook.create(path, count, customers);
         long lastRow = lastRow();
-        Map<String, Instant> sentAt = Provider.send(port, webhooks, 8, Duration.ofMillis(20));
+        Map<String, Instant> sentAt = Provider.send(port, webhooks, 8, Duration.ofMillis(20), 200);
         Map<String, Instant> committedAt = awaitRows(Map.of(this, lastRow), sentAt.keySet());
         return committedAt.entrySet().stream()
                 .map(row -> 1000 * secondsBetween(sentAt.get(row.getKey()), row.getValue()))
@@ -124,7 +157,19 @@ record Contender(Databases databases, String database, ProcessHandle process, in
     }
 
     private double[] readCounters() {
-        return new double[] {countStatements(), Databases.cpuSeconds(process), databases.cpuSeconds()};
+        long bytes = databases
+                .jdbc("postgres")
+                .sql("select pg_database_size(?)")
+                .param(database)
+                .query(Long.class)
+                .single();
+        return new double[] {
+            countStatements(),
+            Databases.cpuSeconds(process),
+            databases.cpuSeconds(),
+            Databases.compilerSeconds(process),
+            bytes
+        };
     }
 
     JdbcClient jdbc() {

@@ -4,6 +4,7 @@ import dev.eventreceipts.PackagedReceiver;
 import dev.eventreceipts.PostgresServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -83,6 +84,8 @@ final class Databases implements AutoCloseable {
                 System.getProperty(
                         "bench.flags",
                         "-XX:+UseParallelGC -Xms1g -Xmx1g -XX:+AlwaysPreTouch -XX:+UseTransparentHugePages"));
+        // A compiler thread that ends would take its processor time with it.
+        environment.merge("JAVA_TOOL_OPTIONS", " -XX:-UseDynamicNumberOfCompilerThreads", String::concat);
         return PackagedReceiver.launch(jar, TARGET, environment);
     }
 
@@ -109,15 +112,35 @@ final class Databases implements AutoCloseable {
     /** Processor time that a process and its children have used so far. */
     static double cpuSeconds(ProcessHandle process) {
         return Stream.concat(Stream.of(process), process.descendants())
-                        .mapToLong(each -> ticks(each, each.equals(process)))
+                        .mapToLong(each -> ticks(Path.of("/proc", Long.toString(each.pid())), each.equals(process)))
                         .sum()
                 / TICKS_PER_SECOND;
     }
 
-    /** Fields 14 to 17 of {@code /proc/<pid>/stat}: utime, stime and those of ended children. */
-    private static long ticks(ProcessHandle process, boolean withEndedChildren) {
+    /** Processor time that the JIT compilers of a JVM have used so far; 0 for any other process. */
+    static double compilerSeconds(ProcessHandle process) {
+        try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(process.pid()), "task"))) {
+            return threads.filter(Databases::isCompiler)
+                            .mapToLong(thread -> ticks(thread, false))
+                            .sum()
+                    / TICKS_PER_SECOND;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static boolean isCompiler(Path thread) {
         try {
-            String stat = Files.readString(Path.of("/proc", Long.toString(process.pid()), "stat"));
+            return Files.readString(thread.resolve("comm")).contains("CompilerThre");
+        } catch (IOException e) {
+            return false; // has just ended
+        }
+    }
+
+    /** Fields 14 to 17 of {@code /proc/<pid>/stat}: utime, stime and those of ended children. */
+    private static long ticks(Path process, boolean withEndedChildren) {
+        try {
+            String stat = Files.readString(process.resolve("stat"));
             return Stream.of(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1))
                     .skip(11)
                     .limit(withEndedChildren ? 4 : 2)

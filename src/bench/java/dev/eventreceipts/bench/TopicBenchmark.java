@@ -1,7 +1,6 @@
 package dev.eventreceipts.bench;
 
 import dev.eventreceipts.PackagedReceiver;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,7 +28,6 @@ import org.springframework.kafka.test.utils.KafkaTestUtils;
 final class TopicBenchmark {
 
     private static final int RECORDS = Integer.getInteger("bench.records", 10_000);
-    private static final int WARM_UP_SECONDS = Integer.getInteger("bench.warm-up", 60);
     private static final int ROUNDS = Integer.getInteger("bench.rounds", 3);
     private static final int PARTITIONS = 4;
     private static final int KEYS = 1_000;
@@ -50,7 +48,7 @@ final class TopicBenchmark {
         this.producer = producer;
     }
 
-    public static void main(String[] args) throws IOException {
+    public static void main(String[] args) throws Exception {
         Path listener = Databases.build("listener");
         Path handwritten = Databases.build("handwritten");
         var broker = new EmbeddedKafkaKraftBroker(1, PARTITIONS, "orders", "single", "batches", "unsharded", "sharded");
@@ -78,7 +76,7 @@ final class TopicBenchmark {
         }
     }
 
-    private void compareRates(Path listenerJar, Path handwrittenJar) {
+    private void compareRates(Path listenerJar, Path handwrittenJar) throws Exception {
         Contender listener = startListener(listenerJar, "orders", 1, 1);
         Contender handwritten = start(
                 handwrittenJar,
@@ -88,9 +86,9 @@ final class TopicBenchmark {
                         "SPRING_KAFKA_CONSUMER_AUTOOFFSETRESET", "earliest",
                         "SPRING_KAFKA_CONSUMER_ISOLATIONLEVEL", "read_committed"));
         handwritten.jdbc().sql("create unique index on payment (event_id)").update();
-        warmUp("orders", listener, WARM_UP_SECONDS);
-        warmUp("single", handwritten, WARM_UP_SECONDS / 4); // There is much less code to compile.
-        warmUp("batches", handwritten, WARM_UP_SECONDS / 4);
+        listener.warmUp(() -> measureRate("orders", listener));
+        handwritten.warmUp(() -> measureRate("single", handwritten));
+        handwritten.warmUp(() -> measureRate("batches", handwritten));
         List<double[]> rounds = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
             double list = measureRate("orders", listener);
@@ -151,13 +149,6 @@ final class TopicBenchmark {
             counts.get(i)[1] = instances.get(i).countRowsAfter(0) - counts.get(i)[1];
         }
         return counts;
-    }
-
-    private void warmUp(String topic, Contender contender, int seconds) {
-        Instant end = Instant.now().plusSeconds(seconds);
-        do {
-            measureRate(topic, contender);
-        } while (Instant.now().isBefore(end));
     }
 
     private double measureRate(String topic, Contender contender) {

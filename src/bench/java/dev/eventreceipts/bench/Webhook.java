@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -52,5 +53,25 @@ record Webhook(String eventId, byte[] request) {
             webhooks.add(new Webhook(id, request.getBytes(UTF_8)));
         }
         return webhooks;
+    }
+
+    /** New CloudEvents like the README's first one, in binary mode. */
+    static List<Webhook> createCloudEvents(int count) {
+        String request = """
+                POST /events HTTP/1.1\r
+                Host: localhost\r
+                Content-Type: application/json\r
+                ce-specversion: 1.0\r
+                ce-id: %1$s\r
+                ce-source: urn:checkout:orders\r
+                ce-type: com.example.order.status.changed\r
+                ce-subject: order-%1$.8s\r
+                Content-Length: 62\r
+                \r
+                {"schemaVersion":1,"orderId":"order-%1$.8s","status":"paid"}""";
+        return Stream.generate(() -> UUID.randomUUID().toString())
+                .limit(count)
+                .map(id -> new Webhook(id, request.formatted(id).getBytes(UTF_8)))
+                .toList();
     }
 }
