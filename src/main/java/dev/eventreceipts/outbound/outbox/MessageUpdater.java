@@ -8,7 +8,6 @@ import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -222,29 +221,36 @@ class MessageUpdater {
     }
 
     /**
-     * Confirms messages in their handler's transaction, in the order of their ids. The statement names the schema,
-     * because the handler may have changed the search path.
+     * Confirms the messages of a batch in their handler's transaction. That takes one statement, unless their earlier
+     * attempts differ.
      *
      * @return false if a message no longer has its lease
      */
     boolean confirm(List<Attempt> successes) {
-        String sql =
-                "update %s.event_receipts_outbox set %s, %s, %s, history = :history where receipt = :id and lease = :lease";
-        SqlParameterSource[] rows = successes.stream()
-                .sorted(Comparator.comparing(success -> success.message().id()))
-                .map(MessageUpdater::confirmationParameters)
-                .toArray(SqlParameterSource[]::new);
-        int[] counts = batches.batchUpdate(sql.formatted(schema, FINISH, RELEASE_KEY, RESULT), rows);
-        return IntStream.of(counts).allMatch(count -> count == 1);
+        return successes.stream()
+                .collect(Collectors.groupingBy(success -> success.message().history()))
+                .values()
+                .stream()
+                .allMatch(this::confirmWithEqualHistory);
     }
 
-    private static SqlParameterSource confirmationParameters(Attempt success) {
-        AttemptResult result = success.result();
-        return new MapSqlParameterSource(resultParameters(result.summary(), result.outcome(), result.status()))
-                .addValue("state", MessageState.CONFIRMED.toString())
-                .addValue("history", success.history())
-                .addValue("id", success.message().id())
-                .addValue("lease", success.message().lease());
+    /** The statement names the schema, because the handler may have changed the search path. */
+    private boolean confirmWithEqualHistory(List<Attempt> successes) {
+        Attempt first = successes.get(0); // The messages of a batch share their lease and their result.
+        AttemptResult result = first.result();
+        List<UUID> ids =
+                successes.stream().map(success -> success.message().id()).toList();
+        boolean isSingle = ids.size() == 1; // With an array of one id, PostgreSQL would plan the statement each time.
+        String sql =
+                "update %s.event_receipts_outbox set %s, %s, %s, history = :history where receipt = %s and lease = :lease";
+        int confirmed = jdbc.sql(sql.formatted(schema, FINISH, RELEASE_KEY, RESULT, isSingle ? ":ids" : "any(:ids)"))
+                .params(resultParameters(result.summary(), result.outcome(), result.status()))
+                .param("state", MessageState.CONFIRMED.toString())
+                .param("history", first.history())
+                .param("ids", isSingle ? ids.get(0) : SqlValues.ids(ids))
+                .param("lease", first.message().lease())
+                .update();
+        return confirmed == ids.size();
     }
 
     // Operators' decisions: see DecisionService
