@@ -13,6 +13,8 @@ import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Hidden;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -70,12 +72,12 @@ class DeliveryController {
     }
 
     @PostMapping("/events")
-    ResponseEntity<byte[]> receive(HttpServletRequest request) {
+    void receive(HttpServletRequest request, HttpServletResponse out) throws IOException {
         Instant arrivedAt = monitor.now();
         PendingSender sender = authentication.checkHeaders(request);
         try {
             DeliveryResponseFactory.Response response = readAndProcess(request, sender, arrivedAt);
-            return toEntity(response, Preferences.from(request));
+            write(response, Preferences.from(request), out);
         } catch (ProblemException e) {
             if (e.getBody().getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
                 monitor.noteNotStored(
@@ -108,24 +110,18 @@ class DeliveryController {
         return DeliveryResponseFactory.respond(result);
     }
 
-    private ResponseEntity<byte[]> toEntity(DeliveryResponseFactory.Response response, Preferences preferences) {
-        HttpHeaders headers = new HttpHeaders();
-        if (response.location() != null) {
-            headers.set(HttpHeaders.LOCATION, response.location());
-        }
+    private void write(DeliveryResponseFactory.Response response, Preferences preferences, HttpServletResponse out)
+            throws IOException {
         boolean mayOmitBody = response.status() == 200 || response.status() == 201;
         if (mayOmitBody && preferences.wantsNoBody()) {
             if (preferences.wantsMinimalResponse()) {
-                headers.set("Preference-Applied", "return=minimal");
+                out.setHeader("Preference-Applied", "return=minimal");
             }
             // A response without a body must be 201 or 204, not 200 (CloudEvents webhooks 1.0.2 section 2.2).
-            int status = response.status() == 200 ? 204 : 201;
-            return ResponseEntity.status(status).headers(headers).build();
+            response.withoutBody(response.status() == 200 ? 204 : 201).writeTo(out, mapper);
+        } else {
+            response.writeTo(out, mapper);
         }
-        headers.set(HttpHeaders.CONTENT_TYPE, response.contentType());
-        // A byte array has a known length, so the response is not chunked.
-        byte[] body = mapper.writeValueAsBytes(response.body());
-        return ResponseEntity.status(response.status()).headers(headers).body(body);
     }
 
     /**

@@ -11,11 +11,14 @@ import dev.eventreceipts.core.provider.IncomingWebhook;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.traffic.GapCause;
 import dev.eventreceipts.inbound.delivery.BodyReader.Body;
+import dev.eventreceipts.inbound.delivery.DeliveryResponseFactory.Response;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Hidden;
 import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Collections;
@@ -26,12 +29,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
-import org.springframework.http.ResponseEntity;
 import org.springframework.util.LinkedCaseInsensitiveMap;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestMethod;
 import org.springframework.web.bind.annotation.RestController;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Receives the webhooks of providers. Every stored event is answered 200, even a rejected one, because a provider
@@ -71,6 +74,7 @@ class WebhookController {
     private final OversizedWebhookRecorder oversized;
     private final DeliveryMonitor monitor;
     private final Clock clock;
+    private final JsonMapper mapper;
 
     WebhookController(
             ProducerRegistry producers,
@@ -79,7 +83,8 @@ class WebhookController {
             BodyReader bodies,
             OversizedWebhookRecorder oversized,
             DeliveryMonitor monitor,
-            Clock clock) {
+            Clock clock,
+            JsonMapper mapper) {
         this.producers = producers;
         this.authentication = authentication;
         this.webhooks = webhooks;
@@ -87,23 +92,27 @@ class WebhookController {
         this.oversized = oversized;
         this.monitor = monitor;
         this.clock = clock;
+        this.mapper = mapper;
     }
 
     @RequestMapping(
             path = {"/webhooks/{producer}", "/webhooks/{producer}/{tenant}"},
             method = {RequestMethod.POST, RequestMethod.GET})
-    ResponseEntity<Object> receiveWebhook(
+    void receiveWebhook(
             @PathVariable("producer") String name,
             @PathVariable(name = "tenant", required = false) @Nullable String tenant,
-            HttpServletRequest request) {
+            HttpServletRequest request,
+            HttpServletResponse out)
+            throws IOException {
         Instant arrivedAt = monitor.now();
         Provider provider = findProvider(name, tenant, request);
         if (request.getMethod().equals("HEAD")) { // Some providers check that the URL exists.
-            return ResponseEntity.ok().build();
+            return;
         }
         var endpoint = new Endpoint(provider, tenant, authentication.findSecrets(provider, tenant));
         try {
-            return readAndProcess(endpoint, request, arrivedAt);
+            out.setHeader("X-Content-Type-Options", "nosniff"); // A handshake may echo unauthenticated input.
+            readAndProcess(endpoint, request, arrivedAt).writeTo(out, mapper);
         } catch (DatabaseUnavailableException e) {
             webhooks.noteNotStored(provider, GapCause.DATABASE_UNAVAILABLE, arrivedAt);
             throw e;
@@ -128,11 +137,11 @@ class WebhookController {
         return provider;
     }
 
-    private ResponseEntity<Object> readAndProcess(Endpoint endpoint, HttpServletRequest request, Instant arrivedAt) {
+    private Response readAndProcess(Endpoint endpoint, HttpServletRequest request, Instant arrivedAt) {
         try (Body body = bodies.readWebhook(request, endpoint.definition())) {
             var webhook =
                     new IncomingWebhook(request::getHeader, request.getQueryString(), endpoint.url(), body.bytes());
-            ResponseEntity<Object> handshake = answerHandshake(endpoint, request, webhook);
+            Response handshake = answerHandshake(endpoint, request, webhook);
             if (handshake != null) { // A handshake may be unauthenticated, so it gets no memory for processing.
                 return handshake;
             }
@@ -156,11 +165,10 @@ class WebhookController {
     }
 
     /** The response to a ping, or to a provider's request to verify the endpoint; null for any other request. */
-    private @Nullable ResponseEntity<Object> answerHandshake(
-            Endpoint endpoint, HttpServletRequest request, IncomingWebhook webhook) {
+    private @Nullable Response answerHandshake(Endpoint endpoint, HttpServletRequest request, IncomingWebhook webhook) {
         ProviderDefinition definition = endpoint.definition();
         if (definition.isPing(webhook)) {
-            return ResponseEntity.ok().build();
+            return new Response(200, null, new byte[0]);
         }
         byte[] answer = definition.answerVerification(
                 request.getMethod(),
@@ -172,13 +180,11 @@ class WebhookController {
             return null;
         }
         EndpointVerification verification = Objects.requireNonNull(definition.verification());
-        return ResponseEntity.status(verification.status())
-                .contentType(verification.isJson() ? MediaType.APPLICATION_JSON : MediaType.TEXT_PLAIN)
-                .header("X-Content-Type-Options", "nosniff") // The body may echo unauthenticated input.
-                .body(answer);
+        String contentType = verification.isJson() ? MediaType.APPLICATION_JSON_VALUE : MediaType.TEXT_PLAIN_VALUE;
+        return new Response(verification.status(), null, contentType, answer);
     }
 
-    private ResponseEntity<Object> process(Endpoint endpoint, HttpServletRequest request, IncomingWebhook webhook) {
+    private Response process(Endpoint endpoint, HttpServletRequest request, IncomingWebhook webhook) {
         ProviderDefinition definition = endpoint.definition();
         ProblemType.MALFORMED_EVENT.throwIf(
                 definition.isVerification("POST", webhook),
@@ -193,9 +199,7 @@ class WebhookController {
         if (expected == null || Preferences.from(request).wantsFullResponse()) {
             return DeliveryResponseFactory.respondToWebhook(outcomes);
         }
-        return ResponseEntity.ok()
-                .contentType(MediaType.valueOf(expected.contentType()))
-                .body(expected.body().getBytes(UTF_8));
+        return new Response(200, null, expected.contentType(), expected.body().getBytes(UTF_8));
     }
 
     private static Map<String, List<String>> readHeaders(HttpServletRequest request) {

@@ -1,6 +1,7 @@
 package dev.eventreceipts.inbound.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
@@ -35,6 +36,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.mock.web.DelegatingServletInputStream;
 import org.springframework.mock.web.MockHttpServletRequest;
+import org.springframework.mock.web.MockHttpServletResponse;
 
 /** A request is concurrent with another one if it is made while the other one waits for a byte, or is verified. */
 class BodyReaderTests {
@@ -131,7 +133,7 @@ class BodyReaderTests {
                 return clock.instant();
             }
         };
-        var controller = new WebhookController(producers, authentication, null, bodies, null, monitor, clock);
+        var controller = new WebhookController(producers, authentication, null, bodies, null, monitor, clock, null);
         byte[] braces = new byte[16_000];
         Arrays.fill(braces, (byte) '{');
         MockHttpServletRequest ping = request(braces, false, remaining -> {});
@@ -141,11 +143,9 @@ class BodyReaderTests {
         try (Body verified = bodies.readWebhook(request(braces, false, remaining -> {}), GITHUB)) {
             verified.admit();
 
-            assertThat(controller
-                            .receiveWebhook("slack", null, ping)
-                            .getStatusCode()
-                            .value())
-                    .isEqualTo(200);
+            var response = new MockHttpServletResponse();
+            assertThatNoException().isThrownBy(() -> controller.receiveWebhook("slack", null, ping, response));
+            assertThat(response.getStatus()).isEqualTo(200);
         }
     }
 
