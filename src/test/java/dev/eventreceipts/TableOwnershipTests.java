@@ -51,7 +51,11 @@ class TableOwnershipTests {
 
         // The exceptions are single statements that cover a receipt and its message.
         assertThat(foreignUses)
-                .containsExactlyInAnyOrder("ReceiptTable.java uses outbox", "StoredReceipt.java uses outbox");
+                .containsExactlyInAnyOrder(
+                        "OutboxStore.java uses receipt",
+                        "OutboxStore.java uses event",
+                        "ReceiptTable.java uses outbox",
+                        "StoredReceipt.java uses outbox");
     }
 
     /** Each change of a message's state must keep several columns consistent, so all of them are in one place. */

@@ -37,6 +37,12 @@ public final class StrictJson {
     private static final JsonMapper MAPPER =
             mapper(StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build());
 
+    /** A tree notices a duplicate member by itself, so the parser need not keep a second set of names. */
+    private static final JsonMapper FOR_TREES = MAPPER.rebuild()
+            .disable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .enable(DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
+            .build();
+
     private static final JsonMapper FOR_CLOUD_EVENTS = mapper(StreamReadConstraints.builder()
             .maxNestingDepth(MAX_DEPTH)
             .maxTokenCount(MAX_TOKENS)
@@ -63,7 +69,7 @@ public final class StrictJson {
 
     /** The value, or null if the bytes are not exactly one valid JSON value. */
     public static @Nullable JsonNode parse(byte[] bytes) {
-        return parse(MAPPER, bytes, (parser, text) -> readTree(parser));
+        return parse(FOR_TREES, bytes, (parser, text) -> FOR_TREES.readTree(parser));
     }
 
     /** Like {@link #parse(byte[])}, but also returns null for more than {@value #MAX_TOKENS} JSON tokens. */

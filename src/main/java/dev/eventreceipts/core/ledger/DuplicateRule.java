@@ -119,10 +119,12 @@ final class DuplicateRule {
      * may have changed between the two.
      */
     private static boolean hasSameExtensions(ProviderDefinition provider, ValidEvent event, KnownReceipt receipt) {
-        Map<String, Object> recorded = RecordedEvent.parseExtensions(receipt.extensions());
+
         return provider.stableExtensions().allMatch(name -> {
             Object value = event.extensions().get(name);
-            return value == null || value.equals(recorded.getOrDefault(name, value));
+            return value == null
+                    || value.equals(
+                            RecordedEvent.parseExtensions(receipt.extensions()).getOrDefault(name, value));
         });
     }
 }

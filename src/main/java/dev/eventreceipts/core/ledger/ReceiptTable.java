@@ -372,7 +372,7 @@ class ReceiptTable {
     }
 
     static ReceiptView readView(ResultSet row) throws SQLException {
-        OffsetDateTime lastDuplicateAt = row.getObject("last_duplicate_at", OffsetDateTime.class);
+
         EventSummary event = new EventSummary(
                 row.getString("source"), row.getString("event_id"), row.getString("type"), row.getString("subject"));
         return new ReceiptView(
@@ -390,7 +390,7 @@ class ReceiptTable {
                 SqlValues.readInstant(row, "arrived_at"),
                 SqlValues.readInstant(row, "recorded_at"),
                 row.getLong("duplicates"),
-                lastDuplicateAt == null ? null : lastDuplicateAt.toInstant(),
+                SqlValues.findInstant(row, "last_duplicate_at"),
                 row.getBoolean("input_differed"));
     }
 

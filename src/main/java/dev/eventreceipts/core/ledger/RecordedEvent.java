@@ -7,6 +7,7 @@ import dev.eventreceipts.core.cloudevent.StrictJson;
 import dev.eventreceipts.core.cloudevent.TraceContext;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.JsonValues;
+import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.Sized;
 import jakarta.persistence.Column;
@@ -17,6 +18,8 @@ import jakarta.persistence.JoinColumn;
 import jakarta.persistence.OneToOne;
 import jakarta.persistence.Table;
 import java.nio.charset.StandardCharsets;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -26,9 +29,9 @@ import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.Immutable;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
-import tools.jackson.core.type.TypeReference;
+import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.node.MissingNode;
 
 /** An event as received, stored once for all consumers that recorded exactly this content. */
@@ -37,11 +40,8 @@ import tools.jackson.databind.node.MissingNode;
 @Table(name = "event_receipts_event")
 public class RecordedEvent implements Sized {
 
-    /**
-     * Converts JSON trees to maps. Do not parse text with this mapper: a producer could send member names whose hashes
-     * collide in Jackson's shared symbol table.
-     */
-    private static final JsonMapper JSON = JsonMapper.shared();
+    private static final ObjectReader EXTENSIONS =
+            StrictJson.mapper(StreamReadConstraints.defaults()).readerForMapOf(Object.class);
 
     @Id
     private UUID id;
@@ -102,6 +102,33 @@ public class RecordedEvent implements Sized {
 
     @SuppressWarnings("NullAway.Init")
     protected RecordedEvent() {}
+
+    /** Reads the event of a leased message. */
+    RecordedEvent(ResultSet row) throws SQLException {
+        this.content = new Data();
+        this.id = row.getObject("event", UUID.class);
+        this.receivedAt = SqlValues.readInstant(row, "received_at");
+        this.arrivedAt = SqlValues.findInstant(row, "arrived_at");
+        this.dataIsJson = row.getBoolean("data_is_json");
+        this.dataRemoved = row.getBoolean("data_removed");
+        this.source = row.getString("source");
+        this.eventId = row.getString("event_id");
+        this.type = row.getString("type");
+        this.subject = row.getString("subject");
+        this.time = row.getString("event_time");
+        this.dataschema = row.getString("dataschema");
+        this.datacontenttype = row.getString("datacontenttype");
+        this.extensions = row.getString("extensions");
+        this.schemaVersion = row.getString("named_version");
+        this.producer = row.getString("producer");
+        this.traceparent = row.getString("traceparent");
+        this.tracestate = row.getString("tracestate");
+        this.recordKey = row.getBytes("record_key");
+        this.content.id = id;
+        this.content.data = row.getBytes("data");
+        this.content.request = row.getString("request");
+        this.dataBytes = content.data == null ? 0 : content.data.length;
+    }
 
     /**
      * A hash of source, id and content. Several rows can have the same hash, because two instances that record an event
@@ -273,7 +300,7 @@ public class RecordedEvent implements Sized {
     }
 
     static Map<String, Object> parseExtensions(@Nullable String column) {
-        return column == null ? Map.of() : JSON.convertValue(JsonValues.parse(column), new TypeReference<>() {});
+        return column == null ? Map.of() : EXTENSIONS.readValue(column);
     }
 
     private static JsonNode parseData(byte @Nullable [] column, boolean isJson) {

@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.ledger;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.web.Sized;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
@@ -8,6 +9,8 @@ import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.Table;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.UUID;
@@ -53,6 +56,25 @@ public class StoredReceipt implements Sized {
 
     @SuppressWarnings("NullAway.Init")
     protected StoredReceipt() {}
+
+    /** Reads the receipt of a leased message. */
+    public StoredReceipt(ResultSet row, EventOutcome outcome) throws SQLException {
+        this.id = row.getObject("receipt", UUID.class);
+        this.recordedAt = SqlValues.readInstant(row, "recorded_at");
+        this.lastDuplicateAt = SqlValues.findInstant(row, "last_duplicate_at");
+        this.duplicates = row.getLong("duplicates");
+        this.kind = row.getLong("kind");
+        this.schemaVersion = row.getLong("schema_version");
+        this.resultVersion = row.getInt("result_version");
+        this.inputDiffered = row.getBoolean("input_differed");
+        this.consumer = row.getString("consumer");
+        this.projection = row.getString("projection");
+        this.adaptations = row.getString("adaptations");
+        this.filteredBy = row.getString("filtered_by");
+        this.projectionRemoved = row.getBoolean("projection_removed");
+        this.messageOutcome = outcome.toString();
+        this.event = new RecordedEvent(row);
+    }
 
     /** The receipt as responses show it. The event must have been loaded with it. */
     @JsonValue

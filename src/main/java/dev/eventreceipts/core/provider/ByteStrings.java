@@ -36,10 +36,12 @@ final class ByteStrings {
 
     /** Encodes text in UTF-8, and returns the result as a string with one character for each byte. */
     static String encode(String text) {
-        if (text.isEmpty()) {
-            return text;
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) >= 0x80) {
+                return LONE_SURROGATE.matcher(text).find() ? INVALID_BYTES : of(text.getBytes(UTF_8));
+            }
         }
-        return LONE_SURROGATE.matcher(text).find() ? INVALID_BYTES : of(text.getBytes(UTF_8));
+        return text;
     }
 
     /** Decodes a string that has one character for each UTF-8 byte. This is the reverse of {@link #encode}. */

@@ -143,7 +143,7 @@ public record ReceiptKind(
         for (Map.Entry<String, JsonNode> member : node.properties()) {
             sum += mix(member.getKey().hashCode() + shape(member.getValue()));
         }
-        if (node.isArray()) {
+        if (node.isArray() && !node.isEmpty()) {
             sum += node.valueStream().mapToLong(ReceiptKind::shape).distinct().sum();
         }
         return mix(sum);

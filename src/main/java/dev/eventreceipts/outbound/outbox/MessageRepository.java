@@ -16,16 +16,6 @@ import org.springframework.data.repository.Repository;
 public interface MessageRepository extends Repository<OutboxMessage, UUID>, JpaSpecificationExecutor<OutboxMessage> {
 
     /**
-     * Selects the messages of a lease that has not expired. The order makes PostgreSQL choose the index
-     * {@code outbox_by_lease}, also when its statistics are old. The third parameter skips the entries of earlier
-     * leases.
-     */
-    String OF_LEASE = """
-            where m.target = ?1 and m.state = dev.eventreceipts.outbound.outbox.MessageState.SENDING and m.retry = false
-                and m.dueAt > current_timestamp and m.lease = ?2 and m.dueAt >= ?3
-            order by m.dueAt, m.changedAt, m.id""";
-
-    /**
      * Finds the paging positions, in the list of receipts, of the messages in this state. The {@code order by} makes
      * PostgreSQL use the index {@code outbox_by_state}. With a join instead of the subquery, it would scan all
      * receipts.
@@ -63,23 +53,6 @@ public interface MessageRepository extends Repository<OutboxMessage, UUID>, JpaS
                 and m.orderMode = 'STRICT'
             order by m.failedAt desc limit 10""")
     List<OutboxMessage> findBlocking(String target);
-
-    /**
-     * A leased message, without its receipt and event.
-     *
-     * @param bytes of the event's data and of the values that the receipt stores for the consumer
-     */
-    record Measured(OutboxMessage message, long bytes) {}
-
-    @Query("""
-            select new dev.eventreceipts.outbound.outbox.MessageRepository$Measured(m, e.dataBytes + octet_length(r.projection))
-            from OutboxMessage m join m.receipt r join r.event e
-            """ + OF_LEASE)
-    List<Measured> measureLeased(String target, UUID lease, Instant earliestEnd);
-
-    /** The first messages of a lease, with everything that a sender needs. */
-    @Query("select m from OutboxMessage m join fetch m.receipt r join fetch r.event e join fetch e.content " + OF_LEASE)
-    List<OutboxMessage> findLeased(String target, UUID lease, Instant earliestEnd, Limit limit);
 
     /** The database's time. */
     @Query("select instant")

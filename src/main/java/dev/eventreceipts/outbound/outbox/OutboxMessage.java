@@ -7,6 +7,7 @@ import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
+import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.Sized;
 import jakarta.persistence.Column;
@@ -18,6 +19,8 @@ import jakarta.persistence.JoinColumn;
 import jakarta.persistence.OneToOne;
 import jakarta.persistence.Table;
 import java.nio.charset.StandardCharsets;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -102,6 +105,27 @@ public class OutboxMessage implements Sized {
 
     @SuppressWarnings("NullAway.Init")
     protected OutboxMessage() {}
+
+    /** Reads a leased message with its receipt and event; see {@link OutboxStore#findLeased}. */
+    OutboxMessage(ResultSet row, String target, UUID lease) throws SQLException {
+        this.target = target;
+        this.lease = lease;
+        this.state = MessageState.SENDING;
+        this.id = row.getObject("receipt", UUID.class);
+        this.consumer = row.getString("consumer");
+        this.dueAt = SqlValues.readInstant(row, "due_at");
+        this.attempts = row.getInt("attempts");
+        this.result = row.getString("result");
+        this.attemptOutcome = row.getString("outcome");
+        this.history = row.getString("history");
+        this.failedAt = SqlValues.findInstant(row, "failed_at");
+        this.changedAt = SqlValues.readInstant(row, "changed_at");
+        this.resends = row.getObject("resends", Integer.class);
+        this.orderMode = row.getString("order_mode");
+        this.headOf = row.getObject("head_of", UUID.class);
+        this.overtaken = row.getObject("overtaken", Boolean.class);
+        this.receipt = new StoredReceipt(row, state.toOutcome(failedAt != null));
+    }
 
     /** The receipt's id. */
     public UUID id() {

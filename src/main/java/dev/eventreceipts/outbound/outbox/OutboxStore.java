@@ -1,7 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.core.contract.ConsumerContract;
-import dev.eventreceipts.outbound.outbox.MessageRepository.Measured;
 import dev.eventreceipts.outbound.outbox.Poller.Kind;
 import dev.eventreceipts.outbound.outbox.Poller.Range;
 import dev.eventreceipts.support.database.Database;
@@ -21,7 +20,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.data.domain.Limit;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
@@ -51,6 +49,32 @@ public class OutboxStore {
             where target = ? and state = 'sending' and retry = false and due_at between ? and current_timestamp
             order by due_at limit 200 for update skip locked""";
 
+    /**
+     * Selects the messages of a lease that has not expired, and omits the large values of those that do not fit into
+     * {@code maxBytes}. The order makes PostgreSQL choose the index {@code outbox_by_lease}, also when its statistics
+     * are old. JPA needed two queries for this, and twice the time.
+     */
+    private static final String SELECT_LEASED = """
+            select m.receipt, m.consumer, m.due_at, m.attempts, m.result, m.outcome, m.history, m.failed_at,
+                m.changed_at, m.resends, m.order_mode, m.head_of, m.overtaken,
+                r.event, r.recorded_at, r.last_duplicate_at, r.duplicates, r.kind, r.schema_version, r.result_version,
+                r.input_differed, r.adaptations, r.filtered_by, r.projection_removed,
+                e.received_at, e.arrived_at, e.data_is_json, e.data_removed, e.source, e.event_id, e.type, e.subject,
+                e.event_time, e.dataschema, e.datacontenttype, e.schema_version as named_version, e.producer,
+                e.traceparent, e.tracestate, e.record_key, %1$s as fits,
+                case when %1$s then r.projection else '' end as projection, case when %1$s then e.data end as data,
+                case when %1$s then e.extensions end as extensions, case when %1$s then e.request end as request
+            from (select * from event_receipts_outbox
+                    where target = :target and state = 'sending' and retry = false and due_at > current_timestamp
+                        and lease = :lease and due_at >= :earliestEnd
+                    order by due_at, changed_at, receipt) m
+                join %2$s r on r.id = m.receipt join %3$s e on e.id = r.event
+            window earlier as (order by m.due_at, m.changed_at, m.receipt rows between unbounded preceding and 1 preceding)
+            order by m.due_at, m.changed_at, m.receipt""";
+
+    private static final String FITS =
+            "coalesce(sum(coalesce(octet_length(e.data), 0) + octet_length(r.projection)) over earlier, 0) < :maxBytes";
+
     private static final Logger log = LoggerFactory.getLogger(OutboxStore.class);
 
     private final Database database;
@@ -62,6 +86,7 @@ public class OutboxStore {
     private final Poller poller;
     private final MeterRegistry registry;
     private final PauseService pauses;
+    private final String selectLeased;
 
     /**
      * What a worker wants to lease.
@@ -101,6 +126,10 @@ public class OutboxStore {
         this.poller = poller;
         this.registry = registry;
         this.pauses = pauses;
+        this.selectLeased = SELECT_LEASED.formatted(
+                FITS,
+                database.dialect().tableForJoin("event_receipts_receipt", "m.receipt"),
+                database.dialect().tableForJoin("event_receipts_event", "r.event"));
     }
 
     /**
@@ -186,31 +215,23 @@ public class OutboxStore {
 
     /**
      * Loads the messages of a lease with their receipts, events and data, until they have at least {@code maxBytes}.
-     * The messages are measured first, so the remaining ones take no memory.
+     * The remaining ones come without their data.
      *
      * @param earliestEnd the end of the lease if it is known, and otherwise any earlier time
      */
     Leased findLeased(Target target, UUID lease, Instant earliestEnd, long maxBytes) {
-        List<Measured> all = messages.measureLeased(target.name(), lease, earliestEnd);
-        int count = countToLoad(all, maxBytes);
-        List<OutboxMessage> loaded =
-                count == 0 ? List.of() : messages.findLeased(target.name(), lease, earliestEnd, Limit.of(count));
-        Set<UUID> ids = loaded.stream().map(OutboxMessage::id).collect(Collectors.toSet());
-        List<OutboxMessage> excess = all.stream()
-                .map(Measured::message)
-                .filter(each -> !ids.contains(each.id()))
-                .toList();
-        return new Leased(loaded, excess);
-    }
-
-    private static int countToLoad(List<Measured> leased, long maxBytes) {
-        int count = 0;
-        long bytes = 0;
-        while (count < leased.size() && bytes < maxBytes) {
-            bytes += leased.get(count).bytes();
-            count++;
-        }
-        return count;
+        Leased leased = new Leased(new ArrayList<>(), new ArrayList<>());
+        database.shared()
+                .sql(selectLeased)
+                .param("target", target.name())
+                .param("lease", lease)
+                .param("earliestEnd", SqlValues.timestamp(earliestEnd))
+                .param("maxBytes", maxBytes)
+                .query(row -> {
+                    List<OutboxMessage> part = row.getBoolean("fits") ? leased.loaded : leased.excess;
+                    part.add(new OutboxMessage(row, target.name(), lease));
+                });
+        return leased;
     }
 
     /**

@@ -46,6 +46,7 @@ import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Calls a {@link Handler} once for a batch, in the transaction that marks these messages as confirmed. A handler with
@@ -417,7 +418,9 @@ final class HandlerSender implements Sender {
                         location);
     }
 
-    private static Receipt toReceipt(OutboxMessage message) {
+    private Receipt toReceipt(OutboxMessage message) {
+        // A listener gets the projection of its current record instead of the stored one.
+        boolean needsProjection = interceptor != null || handler instanceof EventHandlerRegistry.Bean;
         StoredReceipt stored = message.receipt();
         RecordedEvent event = stored.event();
         return new ImmutableReceipt(
@@ -431,7 +434,7 @@ final class HandlerSender implements Sender {
                 stored.schemaVersion(),
                 event.versionName(),
                 stored.resultVersion(),
-                JsonValues.parse(stored.projection()),
+                needsProjection ? JsonValues.parse(stored.projection()) : MissingNode.getInstance(),
                 stored.recordedAt(),
                 message.overtaken(),
                 message.attempts());

@@ -38,6 +38,12 @@ public final class SqlValues {
         return row.getObject(column, OffsetDateTime.class).toInstant();
     }
 
+    /** Reads a {@code timestamp with time zone} that may be null. */
+    public static @Nullable Instant findInstant(ResultSet row, String column) throws SQLException {
+        OffsetDateTime time = row.getObject(column, OffsetDateTime.class);
+        return time == null ? null : time.toInstant();
+    }
+
     /** The constant with a stored name; empty if only a later release knows the name. */
     public static <E extends Enum<E>> Optional<E> findConstant(Class<E> type, String name) {
         return Stream.of(type.getEnumConstants())

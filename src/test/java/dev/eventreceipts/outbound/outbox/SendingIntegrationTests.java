@@ -263,6 +263,37 @@ class SendingIntegrationTests {
             });
         }
 
+        /** A lease is loaded without JPA, so a new field of the entities must be read there too. */
+        @Test
+        void leaseLoadsTheSameValuesAsJpaAndNoDataBeyondItsLimit(
+                @ReceiverBean OutboxStore store,
+                @ReceiverBean MessageRepository messages,
+                @ReceiverBean Sender.Source senders) {
+            Target target = senders.byTarget().keySet().stream()
+                    .filter(each -> each.name().equals("verbatim"))
+                    .findFirst()
+                    .orElseThrow();
+            List<String> ids =
+                    List.of(deliverUntil("delivered", "verbatim", "200"), deliverUntil("delivered", "verbatim", "200"));
+            UUID lease = UUID.randomUUID();
+            ids.forEach(id -> leaveBehind(id, """
+                    state = 'sending', retry = false, lease = '%s', due_at = current_timestamp + interval '1' hour,
+                    resends = 2, overtaken = true, order_mode = 'LATEST'""".formatted(lease)));
+
+            OutboxStore.Leased leased = store.findLeased(target, lease, Instant.EPOCH, 1);
+            OutboxMessage expected =
+                    messages.findWithDataById(UUID.fromString(ids.get(0))).orElseThrow();
+            ids.forEach(id -> leaveBehind(id, "state = 'confirmed', lease = null, due_at = null"));
+
+            assertThat(leased.loaded())
+                    .singleElement()
+                    .usingRecursiveComparison()
+                    .isEqualTo(expected);
+            assertThat(leased.excess())
+                    .singleElement()
+                    .returns(null, message -> message.receipt().event().data());
+        }
+
         @Test
         void recordedEventArrivesOnceAsItWasReceived() {
             String id = Receiver.newId();
