@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A network between an instance and PostgreSQL that can fail. It reads the messages of PostgreSQL's protocol (a byte
- * for the type, four for the length, the content), so that it can swallow the response to a committed claim of
+ * for the type, four for the length, the content), so that it can swallow the response to a committed insert of
  * receipts.
  */
 final class Proxy implements AutoCloseable {
@@ -84,8 +84,8 @@ final class Proxy implements AutoCloseable {
 
         private final Socket client;
         private final Socket server;
-        private final Set<String> claims = new HashSet<>();
-        private volatile boolean claiming;
+        private final Set<String> inserts = new HashSet<>();
+        private volatile boolean inserting;
 
         Connection(Socket client) throws IOException {
             this.client = client;
@@ -140,27 +140,27 @@ final class Proxy implements AutoCloseable {
             }
         }
 
-        /** Notes the execution of a statement that claims receipts: Parse names it, Bind uses it. */
+        /** Notes the execution of a statement that inserts receipts: Parse names it, Bind uses it. */
         private void watch(int type, byte[] content) {
             if (type == 'P' || type == 'B') {
                 String[] texts = new String(content, StandardCharsets.ISO_8859_1).split("\0", 3);
                 if (type == 'P') {
                     if (texts[1].contains("insert into event_receipts_receipt")) {
-                        claims.add(texts[0]);
+                        inserts.add(texts[0]);
                     } else {
-                        claims.remove(texts[0]);
+                        inserts.remove(texts[0]);
                     }
-                } else if (claims.contains(texts[1])) {
-                    claiming = true;
+                } else if (inserts.contains(texts[1])) {
+                    inserting = true;
                 }
             }
         }
 
         /** Called when the server has ended a transaction. */
         private boolean isSwallowed() {
-            boolean claimed = claiming;
-            claiming = false;
-            if (claimed && toSwallow.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+            boolean inserted = inserting;
+            inserting = false;
+            if (inserted && toSwallow.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
                 swallowed.incrementAndGet();
                 return true;
             }

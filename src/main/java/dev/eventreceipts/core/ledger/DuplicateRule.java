@@ -119,7 +119,6 @@ final class DuplicateRule {
      * may have changed between the two.
      */
     private static boolean hasSameExtensions(ProviderDefinition provider, ValidEvent event, KnownReceipt receipt) {
-
         return provider.stableExtensions().allMatch(name -> {
             Object value = event.extensions().get(name);
             return value == null

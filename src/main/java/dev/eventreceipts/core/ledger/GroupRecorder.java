@@ -14,8 +14,8 @@ import java.util.UUID;
 
 /**
  * Records the deliveries that waited at the same moment, in three steps: it inserts the receipts, compares the
- * duplicates, and stores the rejections. On PostgreSQL, each step commits by itself, and a step with nothing to write
- * runs no statement.
+ * duplicates, and stores the rejections. On PostgreSQL, each step commits by itself, unless the caller has begun a
+ * transaction.
  *
  * <p>Receipts are always written before rejections, and rows in the order of their ids. Groups can therefore wait for
  * one another, but never deadlock.
@@ -67,14 +67,15 @@ final class GroupRecorder {
         } else {
             findExisting(group, events, known);
         }
+        // Inserts the receipts that are still missing. After the fast path, there are usually none.
         inserter.insertOrFind(proposeWithMessages(events, known), known);
         return known;
     }
 
     /**
      * Inserts the receipts without first looking for existing receipts or tombstones. This is the fast path: if each
-     * event is a first delivery to a single consumer, the insert is the only statement. If any of the events has a
-     * tombstone, nothing is inserted here, and the caller inserts the receipts of the other events.
+     * event is a first delivery to a single consumer, the insert is normally the only statement. If any of the events
+     * has a tombstone, nothing is inserted here, and the caller inserts the receipts of the other events.
      */
     private void insertWithoutSearch(List<Candidate.Valid> events, KnownReceipts known) {
         Map<UUID, NewReceipt> proposed = proposeWithMessages(events, known);

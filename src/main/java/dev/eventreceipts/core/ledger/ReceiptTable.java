@@ -244,7 +244,6 @@ class ReceiptTable {
 
     /** Restores data that retention has removed. The receipt gets a new time, so that the data expire again. */
     void restoreData(SqlWriter writer, NewReceipt receipt, Instant now) {
-
         JdbcTemplate jdbc = writer.jdbc();
         jdbc.update(
                 "update event_receipts_receipt set recorded_at = ? where id = ?",
@@ -372,7 +371,6 @@ class ReceiptTable {
     }
 
     static ReceiptView readView(ResultSet row) throws SQLException {
-
         EventSummary event = new EventSummary(
                 row.getString("source"), row.getString("event_id"), row.getString("type"), row.getString("subject"));
         return new ReceiptView(

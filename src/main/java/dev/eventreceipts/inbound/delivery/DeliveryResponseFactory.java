@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -56,9 +57,11 @@ public final class DeliveryResponseFactory {
 
     /**
      * @param location the URL of the first new receipt, if any
+     * @param contentType null for a response without a body
      * @param body bytes are sent as they are, and anything else as JSON
      */
-    public record Response(int status, @Nullable String location, String contentType, Object body) {
+    public record Response(
+            int status, @Nullable String location, @Nullable String contentType, Object body) {
 
         Response(int status, @Nullable String location, Object body) {
             this(
@@ -69,7 +72,7 @@ public final class DeliveryResponseFactory {
         }
 
         Response withoutBody(int newStatus) {
-            return new Response(newStatus, location, new byte[0]);
+            return new Response(newStatus, location, null, new byte[0]);
         }
 
         /** Sends the response in one write. Spring MVC's converters took 7 to 9 % of a delivery's processor time. */
@@ -79,7 +82,7 @@ public final class DeliveryResponseFactory {
             if (location != null) {
                 out.setHeader(HttpHeaders.LOCATION, location);
             }
-            if (bytes.length > 0) {
+            if (contentType != null) {
                 out.setContentType(contentType);
                 out.setContentLength(bytes.length);
                 out.getOutputStream().write(bytes);
@@ -87,7 +90,8 @@ public final class DeliveryResponseFactory {
         }
 
         public ResponseEntity<Object> toEntity() {
-            var entity = ResponseEntity.status(status).header(HttpHeaders.CONTENT_TYPE, contentType());
+            var entity =
+                    ResponseEntity.status(status).header(HttpHeaders.CONTENT_TYPE, Objects.requireNonNull(contentType));
             return (location == null ? entity : entity.header(HttpHeaders.LOCATION, location)).body(body);
         }
     }

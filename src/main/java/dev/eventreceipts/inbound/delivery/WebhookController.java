@@ -168,7 +168,7 @@ class WebhookController {
     private @Nullable Response answerHandshake(Endpoint endpoint, HttpServletRequest request, IncomingWebhook webhook) {
         ProviderDefinition definition = endpoint.definition();
         if (definition.isPing(webhook)) {
-            return new Response(200, null, new byte[0]);
+            return new Response(200, null, null, new byte[0]);
         }
         byte[] answer = definition.answerVerification(
                 request.getMethod(),

@@ -93,7 +93,6 @@ record Attempt(
     }
 
     AttemptEnded toEvent(Target target) {
-
         Throwable thrown = failure == null ? null : Failures.unwrap(failure);
         return new AttemptEnded(message.id(), nextState(target), result.summary(), result.answer(), thrown);
     }

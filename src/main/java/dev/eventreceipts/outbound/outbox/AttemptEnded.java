@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param state the state that follows from the attempt
  * @param result what has happened, such as "status 500"
  * @param answer the exception with its causes, or the target's response
- * @param failure what the handler has thrown, unless that was a {@code NonRetryableEventException}
+ * @param failure what the handler has thrown, unless that exception forbids a retry
  */
 public record AttemptEnded(
         UUID receipt,

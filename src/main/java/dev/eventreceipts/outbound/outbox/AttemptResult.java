@@ -84,8 +84,8 @@ public record AttemptResult(
         return of(summary, Outcome.NOT_PROCESSED, Availability.AVAILABLE);
     }
 
-    /** The target was not reached, so the message is retried. */
-    public static AttemptResult unreachable(String summary) {
+    /** The message is retried, and the failure counts towards opening the circuit breaker. */
+    public static AttemptResult unavailable(String summary) {
         return of(summary, Outcome.NOT_PROCESSED, Availability.UNAVAILABLE);
     }
 

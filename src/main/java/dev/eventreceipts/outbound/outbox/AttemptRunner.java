@@ -79,9 +79,9 @@ final class AttemptRunner {
         try {
             result = lacksData(batch) ? DATA_REMOVED : sender.send(batch);
         } catch (Throwable e) {
-            return batch.finish(describe(batch, e), start, e);
+            return batch.toAttempts(toResult(batch, e), start, e);
         }
-        return batch.finish(result, start, null);
+        return batch.toAttempts(result, start, null);
     }
 
     /**
@@ -96,7 +96,7 @@ final class AttemptRunner {
      * Converts the sender's exception to the result of the attempt. The exception comes from the application, so even
      * reading its message may throw; the result then has no details.
      */
-    private AttemptResult describe(MessageBatch batch, Throwable failure) {
+    private AttemptResult toResult(MessageBatch batch, Throwable failure) {
         try {
             return sender.resultOfException(batch, failure);
         } catch (RuntimeException | Error unreadable) {
@@ -115,7 +115,7 @@ final class AttemptRunner {
         } else {
             reportToPlanner(attempts);
             handOver(attempts);
-            attempts.forEach(result -> timers.record(target, result));
+            attempts.forEach(attempt -> timers.record(target, attempt));
         }
     }
 
@@ -137,7 +137,6 @@ final class AttemptRunner {
 
     /** Counts a postponed batch as one refusal, and gives up the prefetched messages if the circuit breaker opens. */
     private void reportToPlanner(List<Attempt> attempts) {
-
         Attempt first = attempts.get(0);
         if (first.result().isPostponed()) {
             planner.leaseRetriesInBatchesOf(sender.batchSize());

@@ -66,7 +66,7 @@ public record MessageBatch(List<Item> items) {
     }
 
     /** The attempt of each message, with an equal share of the time since {@code start}. */
-    List<Attempt> finish(AttemptResult result, Instant start, @Nullable Throwable failure) {
+    List<Attempt> toAttempts(AttemptResult result, Instant start, @Nullable Throwable failure) {
         Duration share = Duration.ofNanos(Duration.between(start, Instant.now()).toNanos() / items.size());
         return items.stream()
                 .map(item -> new Attempt(item.message, result, start, share, failure))

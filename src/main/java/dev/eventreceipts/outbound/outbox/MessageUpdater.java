@@ -224,6 +224,9 @@ class MessageUpdater {
      * Confirms the messages of a batch in their handler's transaction. That takes one statement, unless their earlier
      * attempts differ.
      *
+     * <p>Rows are locked in the order of the plan. In the rare deadlock with an operator's decision, the database rolls
+     * one of the two back, and a batch is then sent one by one.
+     *
      * @return false if a message no longer has its lease
      */
     boolean confirm(List<Attempt> successes) {

@@ -40,7 +40,6 @@ class OutboxMessageTable implements MessageTable {
      */
     @Override
     public Rows<NewMessage> toRows(List<NewMessage> messages) {
-
         Map<UUID, Integer> positions = new HashMap<>();
         messages.forEach(message -> positions.putIfAbsent(message.receipt(), positions.size()));
         return new Rows<>("event_receipts_outbox", messages, "receipt", NewMessage::receipt)

@@ -52,7 +52,8 @@ public class OutboxStore {
     /**
      * Selects the messages of a lease that has not expired, and omits the large values of those that do not fit into
      * {@code maxBytes}. The order makes PostgreSQL choose the index {@code outbox_by_lease}, also when its statistics
-     * are old. JPA needed two queries for this, and twice the time.
+     * are old. The tables are joined twice, because H2 would keep all payloads in memory for the running sum. A left
+     * join keeps H2 from starting with those tables.
      */
     private static final String SELECT_LEASED = """
             select m.receipt, m.consumer, m.due_at, m.attempts, m.result, m.outcome, m.history, m.failed_at,
@@ -61,19 +62,18 @@ public class OutboxStore {
                 r.input_differed, r.adaptations, r.filtered_by, r.projection_removed,
                 e.received_at, e.arrived_at, e.data_is_json, e.data_removed, e.source, e.event_id, e.type, e.subject,
                 e.event_time, e.dataschema, e.datacontenttype, e.schema_version as named_version, e.producer,
-                e.traceparent, e.tracestate, e.record_key, %1$s as fits,
-                case when %1$s then r.projection else '' end as projection, case when %1$s then e.data end as data,
-                case when %1$s then e.extensions end as extensions, case when %1$s then e.request end as request
-            from (select * from event_receipts_outbox
-                    where target = :target and state = 'sending' and retry = false and due_at > current_timestamp
-                        and lease = :lease and due_at >= :earliestEnd
-                    order by due_at, changed_at, receipt) m
-                join %2$s r on r.id = m.receipt join %3$s e on e.id = r.event
-            window earlier as (order by m.due_at, m.changed_at, m.receipt rows between unbounded preceding and 1 preceding)
+                e.traceparent, e.tracestate, e.record_key, m.fits,
+                case when m.fits then r.projection else '' end as projection, case when m.fits then e.data end as data,
+                case when m.fits then e.extensions end as extensions, case when m.fits then e.request end as request
+            from (select measured.*, sum(bytes) over (order by due_at, changed_at, receipt) - bytes < :maxBytes as fits
+                    from (select m.*, coalesce(octet_length(e.data), 0) + octet_length(r.projection) as bytes
+                            from (select * from event_receipts_outbox
+                                    where target = :target and state = 'sending' and retry = false and lease = :lease
+                                        and due_at > current_timestamp and due_at >= :earliestEnd
+                                    order by due_at, changed_at, receipt) m
+                                join %1$s r on r.id = m.receipt join %2$s e on e.id = r.event) measured) m
+                left join %1$s r on r.id = m.receipt left join %2$s e on e.id = r.event
             order by m.due_at, m.changed_at, m.receipt""";
-
-    private static final String FITS =
-            "coalesce(sum(coalesce(octet_length(e.data), 0) + octet_length(r.projection)) over earlier, 0) < :maxBytes";
 
     private static final Logger log = LoggerFactory.getLogger(OutboxStore.class);
 
@@ -127,7 +127,6 @@ public class OutboxStore {
         this.registry = registry;
         this.pauses = pauses;
         this.selectLeased = SELECT_LEASED.formatted(
-                FITS,
                 database.dialect().tableForJoin("event_receipts_receipt", "m.receipt"),
                 database.dialect().tableForJoin("event_receipts_event", "r.event"));
     }
@@ -249,7 +248,7 @@ public class OutboxStore {
      */
     public void confirm(MessageBatch batch, AttemptResult success, Instant startedAt) {
         database.joinAsWriter();
-        if (!updates.confirm(batch.finish(success, startedAt, null))) {
+        if (!updates.confirm(batch.toAttempts(success, startedAt, null))) {
             throw new IllegalStateException(
                     "The message has lost its lease: the handler took too long, or an operator has decided about it");
         }

@@ -49,7 +49,7 @@ public interface Sender {
 
     /** The result of an attempt in which {@link #send} has thrown an exception. */
     default AttemptResult resultOfException() {
-        return AttemptResult.unreachable("not sent");
+        return AttemptResult.unavailable("not sent");
     }
 
     /** Returns {@link #resultOfException()}, with the exception as the error that operators see. */

@@ -16,16 +16,16 @@ final class SenderPool {
     private final Sender sender;
     private final LeasedMessages messages;
     private final LeasePlanner planner;
-    private final AttemptRunner attempts;
+    private final AttemptRunner runner;
     private final ExecutorService threads;
     private final AtomicInteger busy = new AtomicInteger();
 
-    SenderPool(Target target, Sender sender, LeasedMessages messages, LeasePlanner planner, AttemptRunner attempts) {
+    SenderPool(Target target, Sender sender, LeasedMessages messages, LeasePlanner planner, AttemptRunner runner) {
         this.target = target;
         this.sender = sender;
         this.messages = messages;
         this.planner = planner;
-        this.attempts = attempts;
+        this.runner = runner;
 
         var threadFactory = new CustomizableThreadFactory("outbox-" + target.name() + "-slot-");
         threadFactory.setDaemon(true);
@@ -78,7 +78,7 @@ final class SenderPool {
             if (batch.isEmpty()) {
                 return;
             }
-            attempts.run(batch);
+            runner.run(batch);
         } while (planner.isHandlerQuick());
     }
 }

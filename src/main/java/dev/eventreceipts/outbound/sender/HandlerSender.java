@@ -268,16 +268,22 @@ final class HandlerSender implements Sender {
     private Future<?> start(
             HandlerTransaction transaction, MessageBatch batch, Handler.Input first, Handler.Call call) {
         Instant startedAt = Instant.now();
-        Runnable handling = () -> {
-            store.limitIdleTime(target.timeout());
-            transaction.call(call);
-        };
-        Runnable confirmation = () -> store.confirm(batch, success(), startedAt);
-        Runnable work = confirmsInOwnTransaction()
-                ? () -> transaction.run(handling, confirmation)
-                : () -> transaction.runWithoutTransaction(call);
-        Runnable intercepted = () -> intercept(batch, first, work);
-        return transaction.startThread(() -> batch.run(intercepted));
+        Runnable work = () -> callAndConfirm(transaction, call, batch, startedAt);
+        return transaction.startThread(() -> batch.run(() -> intercept(batch, first, work)));
+    }
+
+    private void callAndConfirm(
+            HandlerTransaction transaction, Handler.Call call, MessageBatch batch, Instant startedAt) {
+        if (!confirmsInOwnTransaction()) {
+            transaction.runWithoutTransaction(call);
+            return;
+        }
+        transaction.run(
+                () -> {
+                    store.limitIdleTime(target.timeout());
+                    transaction.call(call);
+                },
+                () -> store.confirm(batch, success(), startedAt));
     }
 
     private AttemptResult abort(HandlerTransaction transaction, MessageBatch batch) {
@@ -297,7 +303,7 @@ final class HandlerSender implements Sender {
     }
 
     private AttemptResult timedOut(String answer) {
-        AttemptResult result = AttemptResult.unreachable("No answer within " + target.timeoutAsText())
+        AttemptResult result = AttemptResult.unavailable("No answer within " + target.timeoutAsText())
                 .withAnswer(answer);
         return confirmsInOwnTransaction() ? result : result.asAbandoned();
     }

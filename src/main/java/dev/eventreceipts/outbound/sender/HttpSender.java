@@ -249,7 +249,7 @@ final class HttpSender implements Sender {
                     request,
                     response -> isSent.get()
                             ? toResult(response).withAnswer(TargetHeaders.hideIn(readBeginning(response), hidden))
-                            : AttemptResult.unreachable("not sent: the proxy answered " + response.getCode()));
+                            : AttemptResult.unavailable("not sent: the proxy answered " + response.getCode()));
         } catch (IOException | RuntimeException | Error e) {
             boolean hasTimedOut = timer.isDone() || e instanceof InterruptedIOException;
             AttemptResult result =
@@ -277,7 +277,7 @@ final class HttpSender implements Sender {
 
     private AttemptResult failureBeforeSending(Throwable failure, boolean hasTimedOut) {
         if (hasTimedOut) {
-            return AttemptResult.unreachable("No connection within " + target.timeoutAsText());
+            return AttemptResult.unavailable("No connection within " + target.timeoutAsText());
         }
         String cause = "no connection";
         if (failure instanceof UnknownHostException) {
@@ -285,7 +285,7 @@ final class HttpSender implements Sender {
         } else if (failure instanceof SSLException) {
             cause = "TLS failed";
         }
-        return AttemptResult.unreachable("not sent: " + cause).causedBy(failure);
+        return AttemptResult.unavailable("not sent: " + cause).causedBy(failure);
     }
 
     private AttemptResult failureAfterSending(Throwable failure, boolean hasTimedOut) {

@@ -346,8 +346,8 @@ class SendingIntegrationTests {
         }
 
         /**
-         * {@link CircuitBreakerTests} has the rules of the circuit breaker. Its state at the end is not asserted,
-         * because the retries of the five events that get 503 may open it again.
+         * {@link LeasePlannerTests} has the rules of the circuit breaker. Its state at the end is not asserted, because
+         * the retries of the five events that get 503 may open it again.
          */
         @ParameterizedTest
         @CsvSource({"billing, 500, false", "billing, 404, false", "invoices, poison, false", "billing, 503, true"})

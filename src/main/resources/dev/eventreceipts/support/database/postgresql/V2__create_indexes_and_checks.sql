@@ -36,7 +36,8 @@ create index event_receipts_outbox_by_check
 alter table event_receipts_outbox add constraint event_receipts_outbox_state check (
     state in ('waiting', 'pending', 'sending', 'failed', 'uncertain', 'confirmed', 'dismissed', 'superseded'));
 
--- A typical webhook stays in its row, and is compressed in a fifth of the time. PostgreSQL 13 and some builds lack lz4.
+-- A row of up to 4 KB is stored as it is. A larger payload is compressed, and stays in its row if it then fits.
+-- With lz4, that takes a fifth of the time. PostgreSQL 13 and some builds lack lz4.
 alter table event_receipts_event set (toast_tuple_target = 4080);
 do $$ begin
     execute 'alter table event_receipts_event alter data set compression lz4';
