@@ -2,13 +2,18 @@ package dev.eventreceipts.faults;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.PackagedReceiver;
 import dev.eventreceipts.RawHttp;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Together;
+import dev.eventreceipts.WebServer;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -119,6 +124,47 @@ class AbuseFaultTests {
             assertThat(receiver.log()).doesNotContain("OutOfMemoryError");
         } finally {
             slow.forEach(RawHttp::close);
+        }
+    }
+
+    /** One lease covers the whole backlog, and H2 runs the query that loads it in the receiver's heap. */
+    @Test
+    void leaseOfMoreDataThanTheHeapIsLoadedInParts() throws IOException {
+        Path contracts = Files.createDirectory(directory.resolve("contracts"));
+        Files.writeString(contracts.resolve("all.yaml"), "{ id: all, types: ['*'], deliver-to: sink }");
+        try (WebServer sink = new WebServer(request -> {
+                    request.getRequestBody().readAllBytes();
+                    WebServer.answer(204).handle(request);
+                });
+                PackagedReceiver receiver = PackagedReceiver.start(
+                        directory,
+                        Map.of(
+                                "JAVA_TOOL_OPTIONS",
+                                "-Xmx256m -XX:+ExitOnOutOfMemoryError",
+                                "EVENTRECEIPTS_MAXEVENTSIZE",
+                                "1MB",
+                                "EVENTRECEIPTS_TARGETS_SINK_URL",
+                                sink.url(),
+                                "EVENTRECEIPTS_TARGETS_SINK_IDEMPOTENT",
+                                "true",
+                                "EVENTRECEIPTS_TARGETS_SINK_CONCURRENCY",
+                                "256"))) {
+            Receiver client = receiver.client();
+            Map<String, String> json = Map.of("Content-Type", "application/json");
+            assertThat(client.post("/consumers/all/pause", json, "{}").status()).isEqualTo(200);
+            for (int i = 0; i < 256; i++) {
+                assertThat(client.binary("large-" + i, "{\"text\":\"" + "x".repeat(1_000_000) + "\"}")
+                                .status())
+                        .isEqualTo(201);
+            }
+
+            client.post("/consumers/all/resume", json, "{}");
+
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(client.get("/messages?outcome=delivered")
+                                    .body()
+                                    .path("items"))
+                            .isNotEmpty());
         }
     }
 

@@ -18,6 +18,8 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -88,6 +90,20 @@ class DatabaseIntegrationTests {
                 assertThat(database.sql("""
                 select distinct application_name from pg_stat_activity
                 where datname = current_database() and pid <> pg_backend_pid()""").query(String.class).list()).containsExactly("configured"));
+    }
+
+    @Test
+    void payloadOfThreeKilobytesStaysInItsRow() {
+        String incompressible = Stream.generate(Receiver::newId).limit(75).collect(Collectors.joining());
+        String data = "{\"schemaVersion\":1,\"status\":\"paid\",\"ids\":\"%s\"}".formatted(incompressible);
+
+        assertThat(receiver.binary(Receiver.newId(), data).status()).isEqualTo(201);
+
+        assertThat(database.sql(
+                                "select pg_relation_size(reltoastrelid) from pg_class where relname = 'event_receipts_event'")
+                        .query(Long.class)
+                        .single())
+                .isZero();
     }
 
     @Test

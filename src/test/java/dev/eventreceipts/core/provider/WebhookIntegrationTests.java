@@ -422,6 +422,7 @@ class WebhookIntegrationTests {
 
         assertThat(response.status()).isEqualTo(200);
         assertThat(response.text()).isEmpty();
+        assertThat(response.headers()).containsEntry("Content-Type", "text/plain");
         assertThat(ada.get(ada.get("/receipts?type=block_actions").at("/items/0/href"))
                         .at("/event/data/text"))
                 .isEqualTo("Käse & Brot");
