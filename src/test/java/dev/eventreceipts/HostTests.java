@@ -91,7 +91,7 @@ class HostTests {
         operator.get("/openapi.json"); // springdoc has static state
         List<String> answers = Stream.of(with, without)
                 .map(host -> {
-                    Receiver client = host.client().as(basic(name));
+                    Receiver client = host.client().as(basic(name)).withoutValidation();
                     Response response = body == null ? client.get(path) : client.post(path, JSON, body);
                     assertThat(response.status()).isEqualTo(status);
                     response.headers()

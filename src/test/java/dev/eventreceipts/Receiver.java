@@ -35,24 +35,31 @@ public final class Receiver {
 
     private final String base;
     private final @Nullable String authorization;
+    private final boolean isValidating;
 
     public Receiver(int port) {
-        this("http://127.0.0.1:" + port, null);
+        this("http://127.0.0.1:" + port, null, true);
     }
 
-    private Receiver(String base, @Nullable String authorization) {
+    private Receiver(String base, @Nullable String authorization, boolean isValidating) {
         this.base = base;
         this.authorization = authorization;
+        this.isValidating = isValidating;
     }
 
     /** The receiver below a path of this application. */
     public Receiver below(String path) {
-        return new Receiver(base + path, authorization);
+        return new Receiver(base + path, authorization, isValidating);
     }
 
     /** The same receiver, with this {@code Authorization} header in each request. */
     public Receiver as(String credentials) {
-        return new Receiver(base, credentials);
+        return new Receiver(base, credentials, isValidating);
+    }
+
+    /** A client for paths that only look like the API's, such as an application's own {@code /receipts}. */
+    public Receiver withoutValidation() {
+        return new Receiver(base, authorization, false);
     }
 
     /**
@@ -154,7 +161,7 @@ public final class Receiver {
             var result = new Response(
                     response.statusCode(), headers, response.body(), JSON.readTree(json ? response.body() : ""));
             boolean isBrowser = request.headers().allValues("Accept").contains("text/html"); // It gets errors as pages.
-            if (!isBrowser) {
+            if (isValidating && !isBrowser) {
                 ResponseValidator.validate(request.method(), request.uri().getRawPath(), result);
             }
             return result;

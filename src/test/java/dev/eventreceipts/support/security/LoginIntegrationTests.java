@@ -235,8 +235,11 @@ class LoginIntegrationTests {
             assertThat(management.get("/actuator/prometheus").status()).isEqualTo(401);
             assertThat(management.as(basic("eve")).get("/actuator/prometheus").text())
                     .contains("event_receipts_");
-            assertThat(RawHttp.status(RawHttp.exchange(
-                            port, "GET /receipts HTTP/1.0\r\nAuthorization: " + basic("ada") + "\r\n\r\n")))
+            assertThat(management
+                            .as(basic("ada"))
+                            .withoutValidation()
+                            .get("/receipts")
+                            .status())
                     .isEqualTo(404);
             assertThat(running.client()
                             .as(basic("eve"))
