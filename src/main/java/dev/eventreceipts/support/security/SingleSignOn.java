@@ -63,6 +63,7 @@ import org.springframework.security.oauth2.jwt.JwtDecoder;
 import org.springframework.security.oauth2.jwt.JwtValidators;
 import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
 import org.springframework.security.oauth2.server.resource.authentication.BearerTokenAuthenticationToken;
+import org.springframework.security.web.access.AccessDeniedHandlerImpl;
 import org.springframework.security.web.authentication.AuthenticationSuccessHandler;
 import org.springframework.security.web.authentication.preauth.PreAuthenticatedAuthenticationToken;
 import org.springframework.util.ObjectUtils;
@@ -343,6 +344,7 @@ final class SingleSignOn {
 
     void addToApi(HttpSecurity http) {
         http.oauth2ResourceServer(api -> api.authenticationManagerResolver(request -> this::verifyToken)
+                .accessDeniedHandler(new AccessDeniedHandlerImpl()) // The default would answer 403 without a problem.
                 .authenticationEntryPoint((request, response, failure) -> {
                     // Offers Basic as well as Bearer, because some clients send a password only after this challenge.
                     response.addHeader(HttpHeaders.WWW_AUTHENTICATE, "Basic realm=\"event-receipts\"");

@@ -189,8 +189,9 @@ class ApplicationLoginIntegrationTests {
         Page page = browser.logIn(console, "carl");
 
         assertThat(page.getWebResponse().getStatusCode()).isEqualTo(403);
-        assertThat(receiver.get("/receipts").status()).isEqualTo(302);
-        assertThat(receiver.as(basic("nobody")).get("/receipts").status()).isEqualTo(401);
+        Receiver stranger = receiver.withoutValidation(); // The application's own security answers.
+        assertThat(stranger.get("/receipts").status()).isEqualTo(302);
+        assertThat(stranger.as(basic("nobody")).get("/receipts").status()).isEqualTo(401);
     }
 
     @Test
