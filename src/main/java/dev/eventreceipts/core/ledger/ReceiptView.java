@@ -53,11 +53,8 @@ public record ReceiptView(
         @Nullable String inputSchemaVersionName,
         int resultVersion,
         @JsonRawValue String projection,
-
         @JsonRawValue @Nullable String adaptations,
-
         @Nullable String filteredBy,
-
         @Nullable String producer,
         EventSummary event,
         EventOutcome outcome,

@@ -33,7 +33,7 @@ final class ReplayRecorder {
 
     /** Records the missing receipts of stored events. The caller adds the outbox messages and stores the rejections. */
     List<RecordingResult> recordReplay(List<Candidate.Valid> events) {
-        events.forEach(inserter::timeOf);
+        events.forEach(inserter::timeOf); // Assigns the times in the order of the events.
         if (!withConsumers(events).isEmpty()) {
             receipts.pauseRetention(writer);
         }
@@ -44,8 +44,8 @@ final class ReplayRecorder {
         inserter.insertOrFind(proposeMissing(events, known), known);
         replaceFiltered(proposeReplacements(events, known), known);
 
-        ResultResolver decisions = ResultResolver.forReplay(known, inserter::findFirstDelivery);
-        return events.stream().map(decisions::decide).toList();
+        ResultResolver resolver = ResultResolver.forReplay(known, inserter::findFirstDelivery);
+        return events.stream().map(resolver::decide).toList();
     }
 
     /**
@@ -58,9 +58,9 @@ final class ReplayRecorder {
         missing.putAll(proposeReplacements(events, known));
         missing.values().forEach(receipt -> known.add(receipt.asRecorded()));
 
-        ResultResolver decisions = ResultResolver.forReplay(known, inserter::findFirstDelivery);
+        ResultResolver resolver = ResultResolver.forReplay(known, inserter::findFirstDelivery);
         return events.stream()
-                .map(event -> decisions.decide(event).withNewReceipts(missing.keySet()))
+                .map(event -> resolver.decide(event).withNewReceipts(missing.keySet()))
                 .toList();
     }
 

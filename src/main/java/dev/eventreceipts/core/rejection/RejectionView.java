@@ -33,9 +33,7 @@ public record RejectionView(
         String reason,
         @Nullable String consumer,
         EventSummary event,
-
         List<ViolationView> violations,
-
         @Nullable String producer,
         Instant firstSeenAt,
         Instant lastSeenAt,

@@ -41,7 +41,6 @@ public final class DeliveryResponseFactory {
      */
     public record Recorded(
             @Nullable Integer status,
-
             DeliveryState state,
             boolean effect,
             EventSummary event,

@@ -207,6 +207,5 @@ class QueryController {
     /** @param problem why the contract files on disk are not active; absent if they are */
     record Consumers(
             @JsonUnwrapped Page<ConsumerContract> page,
-
             @Nullable String problem) {}
 }

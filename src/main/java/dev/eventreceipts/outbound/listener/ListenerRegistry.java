@@ -166,7 +166,7 @@ class ListenerRegistry implements ContractSource, Handler.Source {
         for (Listener other : byId.values()) {
             if (other.contract().splitsVersionsWith(listener.contract())) {
                 log.warn(
-                        "The listeners {} and {} accept different versions of the same type, so every such event is rejected by one of them, and gets 422."
+                        "The listeners {} and {} accept different versions of the same type, so every such event is rejected by one of them."
                                 + " One consumer needs one id: give their methods the same id. Each listener holds rejections of events that the other has handled."
                                 + " Dismiss those before you merge the listeners, or the deployment replays them, and they are handled twice."
                                 + " Stop all old instances before the merged release starts.",
