@@ -153,8 +153,14 @@ public class DryRunService {
     /**
      * The verdicts of the rejection's consumer and of the subscribers to which the event has not been offered yet. If
      * the rejection's consumer no longer exists, those new subscribers take its place.
+     *
+     * <p>An identity conflict is not offered to new subscribers. Its id belongs to an earlier event, which they could
+     * then no longer record.
      */
     private static List<Verdict> verdictsInReplay(Rejection rejection, ValidEvent event, Contracts snapshot) {
+        if (rejection.reason().equals(Reason.IDENTITY_CONFLICT.code())) {
+            return ownVerdicts(rejection, event, snapshot);
+        }
         List<Verdict> all = snapshot.verdicts(event, rejection.producer());
         List<Verdict> due = all.stream()
                 .filter(verdict -> verdict.consumer().equals(rejection.consumer())

@@ -297,6 +297,20 @@ class EventReplayIntegrationTests {
         }
 
         @Test
+        void replayedConflictDoesNotTakeTheIdOfTheEventFromALaterConsumer() {
+            deliverAttempt("a", "paid", 1);
+            String conflict = deliverAttempt("a", "lost", 1).at("/rejection");
+            declare("mail", "types: [%s], %s".formatted(Receiver.TYPE, READS_STATUS));
+
+            assertThat(act(conflict + "/replay", "{}").reason()).isEqualTo("identity-conflict");
+            awaitState(start("{\"rejections\":%s}".formatted(ofThisTest())), "finished");
+            replay("mail", "");
+
+            assertThat(receiver.get("/receipts?consumer=mail&source=" + source).at("/items/0/projection/status"))
+                    .isEqualTo("paid");
+        }
+
+        @Test
         void replayDoesNotStartWhileAContractFileIsInvalid() {
             changeOrders("wen: [/status=paid]");
 
