@@ -57,7 +57,9 @@ public final class Receiver {
         return new Receiver(base, credentials, isValidating);
     }
 
-    /** A client for paths that only look like the API's, such as an application's own {@code /receipts}. */
+    /**
+     * A client for responses that are not the API's, such as a proxy's 502 or an application's own {@code /receipts}.
+     */
     public Receiver withoutValidation() {
         return new Receiver(base, authorization, false);
     }

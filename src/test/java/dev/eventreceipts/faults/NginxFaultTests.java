@@ -82,7 +82,10 @@ class NginxFaultTests {
 
                 receiver.kill();
                 receiver.exitCode();
-                assertThat(client.get("/events?access_token=secret").status()).isEqualTo(502);
+                assertThat(client.withoutValidation()
+                                .get("/events?access_token=secret")
+                                .status())
+                        .isEqualTo(502);
             } finally {
                 attackers.forEach(RawHttp::close);
                 nginx.destroy();
@@ -143,7 +146,10 @@ class NginxFaultTests {
                         .isEqualTo(201);
                 assertThat(client.post("/webhooks/nobody", Map.of(), "{}").text())
                         .contains("urn:event-receipts:problem:");
-                assertThat(client.post("/replays", Map.of(), "{}").status()).isEqualTo(502);
+                assertThat(client.withoutValidation()
+                                .post("/replays", Map.of(), "{}")
+                                .status())
+                        .isEqualTo(502);
             } finally {
                 nginx.destroy();
                 nginx.waitFor();
