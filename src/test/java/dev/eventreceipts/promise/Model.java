@@ -170,9 +170,12 @@ final class Model {
         }
     }
 
-    /** An invalid input stays invalid here, so its replay reaches no consumer. */
+    /**
+     * An invalid input stays invalid here, so its replay reaches no consumer. An identity conflict reaches only its own
+     * consumer, so nothing new is owed.
+     */
     void replay(Rejection rejection) {
-        if (!rejection.isValid) {
+        if (!rejection.isValid || rejection.isConflict) {
             return;
         }
         String id = rejection.ids.iterator().next();
