@@ -22,7 +22,8 @@ public final class ManualRetention {
     public static void removeAll(RunningReceiver running, boolean receiptsToo) {
         Duration day = Duration.ofDays(1);
         RetentionLimits limits = new RetentionLimits(day, receiptsToo ? day : null, null, day);
-        Instant later = Instant.now().plus(day.multipliedBy(2));
+        // The cutoff stays close to the present. In the next month, it would remove traffic rows that are still in use.
+        Instant later = Instant.now().plus(day).plusSeconds(1);
         boolean hasMore = true;
         while (hasMore) {
             hasMore = running.bean(Retention.class).removeBatch(limits, later) == Retention.Result.BEHIND;
