@@ -7,35 +7,58 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.operations.compatibility.ContractDraft.MissingField;
+import dev.eventreceipts.core.revision.Declaration;
 import dev.eventreceipts.operations.incident.RejectionGroupService;
 import dev.eventreceipts.operations.incident.RejectionGroupService.Group;
+import dev.eventreceipts.support.host.Host;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import org.springframework.ui.Model;
 
-/** Adds to an incident's page why its events were rejected, and how to repair that. */
+/** Adds to an incident's page why its events were rejected, and where to repair that. */
 @Component
 class IncidentDiagnosis {
 
     private final RejectionGroupService incidents;
     private final IncidentEventSampler events;
     private final RejectionDiagnosis diagnosis;
-    private final ContractProposal proposal;
+    private final PayloadComparison comparison;
     private final ContractRegistry contracts;
+    private final Host host;
 
     IncidentDiagnosis(
             RejectionGroupService incidents,
             IncidentEventSampler events,
             RejectionDiagnosis diagnosis,
-            ContractProposal proposal,
-            ContractRegistry contracts) {
+            PayloadComparison comparison,
+            ContractRegistry contracts,
+            Host host) {
         this.incidents = incidents;
         this.events = events;
         this.diagnosis = diagnosis;
-        this.proposal = proposal;
+        this.comparison = comparison;
         this.contracts = contracts;
+        this.host = host;
+    }
+
+    /**
+     * Where a developer makes the rejected events acceptable. The page does not say which change is right, because only
+     * a person knows what a new field means.
+     *
+     * @param origin the file or the method to change; null if a new consumer is needed
+     * @param warning what the receiver cannot check; null if the contract covers everything
+     */
+    record Fix(
+            @Nullable String origin,
+            boolean isListener,
+            @Nullable String warning) {
+
+        static Fix of(Declaration declared, ValidEvent event) {
+            var part = declared.contract().partFor(event);
+            return new Fix(
+                    declared.originOf(part), declared.isListener(), part.readsBody() ? Declaration.BODY_WARNING : null);
+        }
     }
 
     void describe(Group group, Model model) {
@@ -62,11 +85,12 @@ class IncidentDiagnosis {
         model.addAttribute("ids", events.findIds(cause))
                 .addAttribute("hasAllIds", group.count() <= IncidentEventSampler.MAX_IDS)
                 .addAttribute("isBatch", events.isBatch(newest.get(0)));
-        List<ValidEvent> samples = isConflict ? List.of() : events.readSamples(cause, group, newest.get(0));
-        if (!samples.isEmpty() && contract == null) {
-            proposal.proposeConsumer(samples.get(0), group.producer(), model);
-        } else if (!samples.isEmpty() && contract != null) {
-            explain(cause, contract, newest, samples, model);
+        ValidEvent event =
+                isConflict ? null : events.readEvent(cause, newest.get(0)).orElse(null);
+        if (event != null && contract == null) {
+            model.addAttribute("fix", new Fix(null, !host.isStandalone(), null));
+        } else if (event != null && contract != null) {
+            explain(cause, contract, newest.get(0), event, model);
         }
     }
 
@@ -86,25 +110,23 @@ class IncidentDiagnosis {
 
     /** Finds out why the active contract rejects the events, and who can change that. */
     private void explain(
-            IncidentCause cause,
-            ConsumerContract contract,
-            List<Rejection> newest,
-            List<ValidEvent> samples,
-            Model model) {
-        Violation violation = contract.findIncompatibility(samples.get(0));
+            IncidentCause cause, ConsumerContract contract, Rejection newest, ValidEvent event, Model model) {
+        Violation violation = contract.findIncompatibility(event);
         if (violation != null) { // Its message already says how to fix the problem.
             model.addAttribute("why", violation);
             return;
         }
-        List<MissingField> missingFields = proposal.proposeChange(contract, samples, model);
-        Violation why = contract.verdict(samples.get(0)) instanceof Verdict.Rejected rejected
-                ? rejected.violations().get(0)
-                : newest.get(0).firstViolation();
+        List<Violation> violations = contract.verdict(event) instanceof Verdict.Rejected rejected
+                ? rejected.violations()
+                : List.of(newest.firstViolation());
+        Violation why = violations.get(0);
         boolean byProducer = List.of(Reason.MISSING_DATA_FIELD, Reason.INVALID_DATA_FIELD, Reason.MISSING_KEY)
                         .contains(why.reason())
-                && !incidents.isProvider(cause.producer())
-                && missingFields.stream()
-                        .allMatch(missing -> missing.candidates().isEmpty());
+                && !incidents.isProvider(cause.producer());
         model.addAttribute("why", why).addAttribute("byProducer", byProducer);
+        comparison.describe(contract, event, violations, model);
+        contracts
+                .findDeclaration(contract.id())
+                .ifPresent(declared -> model.addAttribute("fix", Fix.of(declared, event)));
     }
 }

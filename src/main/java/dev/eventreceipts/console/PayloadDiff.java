@@ -19,16 +19,14 @@ import tools.jackson.databind.JsonNode;
  * @param before a missing node if no event was accepted
  * @param version the pointer of the schema version, which is the only value that is compared
  * @param read the names of the fields that the consumer read before, or would read now, by their pointers
- * @param missing the names of the fields for which the consumer finds no valid value
- * @param similar for each missing field, maps the pointer of the value that most resembles it to the field's name
+ * @param unreadable the pointers at which the consumer needs a value, and finds no valid one
  */
 record PayloadDiff(
         JsonNode before,
         JsonNode now,
         JsonPointer version,
         Map<JsonPointer, String> read,
-        Set<String> missing,
-        Map<JsonPointer, String> similar) {
+        Set<JsonPointer> unreadable) {
 
     private static final int MAX_LINES = 1_000;
     private static final int MAX_UNFOLDED = 12;
@@ -36,8 +34,9 @@ record PayloadDiff(
 
     /** The result of comparing the payloads at one pointer. The constants are ordered by importance. */
     enum Kind {
+        /** The consumer reads this pointer, and its value is gone or invalid. */
         MISSING,
-        SIMILAR,
+        NEW,
         CHANGED,
         READ,
         /** The value is null in only one payload, which usually does not mean that the schema has changed. */
@@ -57,12 +56,16 @@ record PayloadDiff(
             String now,
             Kind kind,
             boolean isRead,
-            @Nullable String note) {}
+            @Nullable String note) {
+
+        public boolean isChange() {
+            return kind.compareTo(Kind.CHANGED) <= 0;
+        }
+    }
 
     /** Compares the payloads, and returns the lines with the most important first. */
     List<Line> compare() {
         Set<JsonPointer> pointers = new LinkedHashSet<>(read.keySet());
-        pointers.addAll(similar.keySet());
         collect(JsonPointer.empty(), pointers);
         return pointers.stream()
                 .map(this::toLine)
@@ -78,13 +81,16 @@ record PayloadDiff(
                 .count();
     }
 
-    /** Collects the pointers to compare. An object or a list that only one payload has gets a single pointer. */
+    /**
+     * Collects the pointers to compare. An object or a list that was removed gets a single pointer. A new one gets a
+     * pointer for each value, because a repair may need that pointer.
+     */
     private void collect(JsonPointer pointer, Set<JsonPointer> pointers) {
         if (pointers.size() >= MAX_LINES || pointer.length() > MAX_POINTER) {
             return;
         }
         JsonNode current = now.at(pointer);
-        JsonNode old = before.isMissingNode() ? current : before.at(pointer);
+        JsonNode old = before.at(pointer).isMissingNode() ? current : before.at(pointer);
         if (old.getNodeType() != current.getNodeType() || old.isEmpty() || current.isEmpty()) {
             pointers.add(pointer);
         } else if (current.isArray()) {
@@ -105,14 +111,16 @@ record PayloadDiff(
         boolean isNullInOne = (old.isNull() || current.isNull()) && !old.isMissingNode() && !current.isMissingNode();
         Kind kind;
         String note = field == null || pointer.toString().equals("/" + field) ? null : "read as " + field;
-        if (field != null && missing.contains(field)) {
+        boolean isRemoved = current.isMissingNode() && !old.isMissingNode();
+        if (field != null && (isRemoved || unreadable.contains(pointer))) {
             kind = Kind.MISSING;
             note = field + (current.isMissingNode() ? " is missing here" : " is not valid here");
-        } else if (similar.containsKey(pointer)) {
-            kind = Kind.SIMILAR;
-            note = "looks like " + similar.get(pointer);
+        } else if (!isSame && old.isMissingNode()) {
+            kind = Kind.NEW;
+            note = note == null ? "new" : "new, " + note;
         } else if (!isSame && !isNullInOne) {
             kind = Kind.CHANGED;
+            note = isRemoved ? "removed" : note;
         } else {
             kind = field != null ? Kind.READ : isSame ? Kind.SAME : Kind.NULL_IN_ONE;
         }

@@ -141,7 +141,7 @@ class RejectionDiagnosis {
             ValidEvent event = valid.events().get(0).event();
             Map<String, JsonPointer> pointers = new HashMap<>(Map.of(location, JsonPointer.compile(location)));
             var consumer = contracts.current().find(String.valueOf(rejection.consumer()));
-            consumer.map(contract -> ContractProposal.fieldsByPointer(contract, event))
+            consumer.map(contract -> PayloadComparison.fieldsByPointer(contract, event))
                     .ifPresent(fields -> fields.forEach((pointer, field) -> pointers.put(field, pointer)));
             value = pointers.containsKey(name)
                     ? event.json().at(pointers.get(name)).toString()

@@ -1,16 +1,17 @@
 package dev.eventreceipts.operations.incident;
 
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
+import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.Violation;
-import dev.eventreceipts.core.contract.InvalidContractException;
 import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionQueries;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.rejection.RejectionStored;
 import dev.eventreceipts.core.rejection.UnhandledTypePolicy;
-import dev.eventreceipts.operations.compatibility.ProposalService;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.revision.Declaration;
 import dev.eventreceipts.support.host.Buckets;
 import io.github.bucket4j.Bucket;
 import java.util.HashSet;
@@ -34,7 +35,7 @@ import org.springframework.util.StringUtils;
 
 /**
  * Logs one warning when an incident opens or becomes critical, and one line when it closes. The warning about
- * rejections also names an event, what is wrong with it, and the proposed fix. The first event of an
+ * rejections also names an event, what is wrong with it, and the file or method that rejects it. The first event of an
  * {@linkplain UnhandledTypePolicy unhandled type} is not an incident, but is described in the same way at level INFO.
  *
  * <p>Senders choose types and versions, so they can cause any number of incidents. The log is therefore rate-limited,
@@ -54,7 +55,7 @@ class IncidentLog {
     private final RejectionRepository rejections;
     private final RejectionQueries queries;
     private final CloudEventReader reader;
-    private final ProposalService proposals;
+    private final ContractRegistry contracts;
     private final RejectionGroupService groups;
     private final UnhandledTypePolicy unhandled;
 
@@ -73,13 +74,13 @@ class IncidentLog {
             RejectionRepository rejections,
             RejectionQueries queries,
             CloudEventReader reader,
-            ProposalService proposals,
+            ContractRegistry contracts,
             RejectionGroupService groups,
             UnhandledTypePolicy unhandled) {
         this.rejections = rejections;
         this.queries = queries;
         this.reader = reader;
-        this.proposals = proposals;
+        this.contracts = contracts;
         this.groups = groups;
         this.unhandled = unhandled;
     }
@@ -144,21 +145,25 @@ class IncidentLog {
             String detail = why.detailForLog();
             what = "%s rejects %s: %s".formatted(Objects.toString(rejection.consumer(), "The receiver"), event, detail);
         }
-        return Stream.of(what, proposeFix(rejection), "Such events are stored, and not logged again.")
+        return Stream.of(what, describeOrigin(rejection), "Such events are stored, and not logged again.")
                 .filter(sentence -> !sentence.isEmpty())
                 .collect(Collectors.joining(" "));
     }
 
-    private String proposeFix(Rejection rejection) {
-        try {
-            return reader.read(rejection.delivery()).events().stream()
-                    .findFirst()
-                    .filter(item -> Reason.fromCode(rejection.reason()) != Reason.IDENTITY_CONFLICT)
-                    .map(item -> proposals.describe(item.event(), rejection.producer(), rejection.consumer()))
-                    .orElse("");
-        } catch (InvalidContractException e) { // No contract can name the version of this event.
+    /** Names the file or the method that has rejected an event; empty if no contract has rejected it. */
+    private String describeOrigin(Rejection rejection) {
+        String consumer = rejection.consumer();
+        if (consumer == null || Reason.fromCode(rejection.reason()) == Reason.IDENTITY_CONFLICT) {
             return "";
         }
+        Declaration declared = contracts.findDeclaration(consumer).orElse(null);
+        List<ReadResult.Item> events = reader.read(rejection.delivery()).events();
+        if (declared == null || events.isEmpty()) {
+            return "";
+        }
+        var part = declared.contract().partFor(events.get(0).event());
+        String origin = "The consumer is declared in %s.".formatted(declared.originOf(part));
+        return part.readsBody() ? origin + " " + Declaration.BODY_WARNING : origin;
     }
 
     private static String shorten(@Nullable String name) {

@@ -27,8 +27,7 @@ import tools.jackson.databind.node.NullNode;
 
 /**
  * Uses the type of a listener's parameter as its contract. The type's properties become the contract's {@link #fields},
- * so that the console can show them, and can suggest where one has moved. The contract finds their values, and Jackson
- * builds the argument.
+ * so that the console can show them. The contract finds their values, and Jackson builds the argument.
  */
 final class JacksonBinding implements Binding {
 

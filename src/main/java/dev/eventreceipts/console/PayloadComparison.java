@@ -1,0 +1,111 @@
+package dev.eventreceipts.console;
+
+import dev.eventreceipts.core.cloudevent.CloudEventReader;
+import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.cloudevent.Violation;
+import dev.eventreceipts.core.contract.AcceptedVersion;
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.Field;
+import dev.eventreceipts.core.ledger.ReceiptQueries;
+import dev.eventreceipts.core.ledger.ReceiptRepository;
+import dev.eventreceipts.core.ledger.StoredReceipt;
+import dev.eventreceipts.core.traffic.Traffic;
+import dev.eventreceipts.support.web.Position;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.springframework.stereotype.Component;
+import org.springframework.ui.Model;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+
+/** Adds to an incident's page a comparison of a rejected payload with the last accepted one. */
+@Component
+class PayloadComparison {
+
+    private final CloudEventReader reader;
+    private final ReceiptRepository receipts;
+    private final ReceiptQueries queries;
+    private final Traffic traffic;
+
+    PayloadComparison(CloudEventReader reader, ReceiptRepository receipts, ReceiptQueries queries, Traffic traffic) {
+        this.reader = reader;
+        this.receipts = receipts;
+        this.queries = queries;
+        this.traffic = traffic;
+    }
+
+    /** @param violations why the contract rejects the event */
+    void describe(ConsumerContract contract, ValidEvent event, List<Violation> violations, Model model) {
+        if (event.json().isMissingNode()) { // The data is absent, or is not JSON.
+            return;
+        }
+        StoredReceipt accepted = findLastAccepted(contract, event.type()).orElse(null);
+        JsonNode before = MissingNode.getInstance();
+        Map<JsonPointer, String> read = fieldsByPointer(contract, event);
+        if (accepted != null) {
+            ValidEvent earlier = accepted.event().toValidEvent();
+            before = earlier.json();
+            fieldsByPointer(contract, earlier).forEach(read::putIfAbsent);
+        }
+        Set<JsonPointer> unreadable = findUnreadable(contract, event, violations);
+        var lines = new PayloadDiff(before, event.json(), reader.schemaVersion(), read, unreadable).compare();
+        model.addAttribute("accepted", accepted)
+                .addAttribute("difference", lines)
+                .addAttribute("unfolded", PayloadDiff.countUnfolded(lines));
+    }
+
+    /** Finds the receipt of the newest event of this type that the consumer has accepted and not filtered. */
+    private Optional<StoredReceipt> findLastAccepted(ConsumerContract contract, String type) {
+        return traffic.flushAndFind(new Traffic.Filter(contract.id(), null, null, type, null, null, null)).stream()
+                .filter(row -> !row.kind().isOverflow() && !row.kind().filtered())
+                .max(Comparator.comparing(Traffic.Row::last))
+                .flatMap(row -> queries.findNewestOfKind(row.id(), null, Position.END, 1).stream()
+                        .findFirst())
+                .flatMap(newest -> receipts.findById(newest.id()));
+    }
+
+    /**
+     * Finds the pointers at which the contract needs a value, and the event has no valid one. A contract reads no field
+     * of a version that it does not accept, so in that case the required fields are checked here for their JSON types.
+     */
+    private static Set<JsonPointer> findUnreadable(
+            ConsumerContract contract, ValidEvent event, List<Violation> violations) {
+        List<String> codes = violations.stream().map(Violation::code).toList();
+        boolean isUnknownVersion = contract.findVersion(event) == null;
+        Set<JsonPointer> pointers = new HashSet<>();
+        for (Field field : contract.partFor(event).reads()) {
+            JsonPointer pointer = locate(field, contract, event);
+            boolean isRejected = codes.contains(Reason.MISSING_DATA_FIELD.code(field.name()))
+                    || codes.contains(Reason.INVALID_DATA_FIELD.code(field.name()));
+            JsonNode value = event.json().at(pointer);
+            boolean hasValue = !value.isMissingNode() && field.type().includes(value);
+            if (isRejected || (isUnknownVersion && field.defaultValue() == null && !hasValue)) {
+                pointers.add(pointer);
+            }
+        }
+        return pointers;
+    }
+
+    /** The names of the fields that a contract reads from an event, by their pointers. */
+    static Map<JsonPointer, String> fieldsByPointer(ConsumerContract contract, ValidEvent event) {
+        Map<JsonPointer, String> fields = new LinkedHashMap<>();
+        for (Field field : contract.partFor(event).reads()) {
+            fields.put(locate(field, contract, event), field.name());
+        }
+        return fields;
+    }
+
+    private static JsonPointer locate(Field field, ConsumerContract contract, ValidEvent event) {
+        return Optional.ofNullable(contract.findVersion(event))
+                .flatMap(version -> version.adapter(field.name()))
+                .map(AcceptedVersion.Adapter::pointer)
+                .orElseGet(() -> field.placeIn(event.json()));
+    }
+}
