@@ -36,9 +36,9 @@ import java.lang.annotation.Target;
  * }</pre>
  *
  * <p>These methods must differ in {@link #type} or {@link #versions}, so that no event matches two of them, and each
- * has its own {@link #when}. All other attributes must be equal, and so must the isolation and the timeout of
- * {@code @Transactional}. If {@link #key} or {@link #orderBy} names a component, each record must have it. Otherwise
- * startup fails.
+ * has its own {@link #dataschema} and {@link #when}. All other attributes must be equal, and so must the isolation and
+ * the timeout of {@code @Transactional}. If {@link #key} or {@link #orderBy} names a component, each record must have
+ * it. Otherwise startup fails.
  *
  * <p>In addition to the parameter that Jackson reads, or instead of it, the method may declare parameters for the
  * {@link Receipt}, the {@link io.cloudevents.CloudEvent}, and the whole body as a
@@ -94,9 +94,30 @@ public @interface WebhookListener {
      * method takes a class of stripe-java: then the default is what the SDK can read.
      *
      * @return numbers, names, or patterns such as {@code 2026-*} and {@code *}; empty for version 1. An event that
-     *     names no version is version 1
+     *     names no version is version 1, unless a method declares its {@link #dataschema}
      */
     String[] versions() default {};
+
+    /**
+     * The {@code dataschema} of the method's only version, for a producer that announces a change with a new URI
+     * (CloudEvents 1.0.2, "dataschema"). An event that names no version goes to the method that declares its
+     * {@code dataschema}:
+     *
+     * <pre>{@code
+     * @WebhookListener(id = "book", type = "paid", dataschema = "https://shop.example/paid/1")
+     * void book(PaidInCents paid) { ... }
+     *
+     * @WebhookListener(id = "book", type = "paid", versions = "2", dataschema = "https://shop.example/paid/2")
+     * void book(PaidInEuros paid) { ... }
+     * }</pre>
+     *
+     * <p>An event of this version with another {@code dataschema} is rejected and stored, and one without any is
+     * accepted. The URI is only compared, and never fetched. Startup fails if {@link #versions} has several entries or
+     * a pattern.
+     *
+     * @return an absolute URI; empty to accept any {@code dataschema}
+     */
+    String dataschema() default "";
 
     /**
      * Conditions that an event must meet, such as {@code /livemode=true} or {@code subject!=test-*}. Each condition

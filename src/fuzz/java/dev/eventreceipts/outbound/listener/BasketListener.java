@@ -1,8 +1,8 @@
 package dev.eventreceipts.outbound.listener;
 
 import dev.eventreceipts.At;
-import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.ContractPart;
 import dev.eventreceipts.core.provider.PayloadStyle;
 import dev.eventreceipts.support.host.Host;
 import java.util.List;
@@ -29,18 +29,7 @@ public final class BasketListener {
         var application = new GenericApplicationContext();
         application.refresh();
         var binding = new JacksonBinding("baskets", Basket.class, PayloadStyle.PLAIN, new Host(application));
-        return new ConsumerContract(
-                "baskets",
-                List.of(),
-                List.of("basket"),
-                List.of(),
-                1,
-                AcceptedVersion.fromNames(List.of("1")),
-                binding.fields(),
-                null,
-                null,
-                binding,
-                false,
-                List.of());
+        var part = new ContractPart(List.of("basket"), List.of(), List.of(), binding.fields(), binding, false);
+        return new ConsumerContract("baskets", List.of(), 1, null, null, List.of(part));
     }
 }

@@ -5,15 +5,21 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.eventreceipts.core.cloudevent.AttributeSyntax;
 import dev.eventreceipts.core.cloudevent.AvroData;
+import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.cloudevent.Violation;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.PatternMatchUtils;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.node.BigIntegerNode;
+import tools.jackson.databind.node.DecimalNode;
 import tools.jackson.databind.ser.std.ToStringSerializer;
 
 /**
@@ -27,7 +33,7 @@ import tools.jackson.databind.ser.std.ToStringSerializer;
  * @param schema the JSON Schema that the data must satisfy
  * @param avro the schema that Avro data is written with; absent if the data must be JSON
  * @param avroId the id of that schema in a registry; such data begins with it
- * @param adapt the adapters for fields that have another location or other values in this version
+ * @param adapt the adapters for fields that have another location, another unit or other values in this version
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record AcceptedVersion(
@@ -45,12 +51,18 @@ public record AcceptedVersion(
      */
     public static final long NO_NUMBER = 0;
 
+    /** The version that a contract accepts if it lists none. */
+    public static final AcceptedVersion FIRST = fromNames(List.of("1")).get(0);
+
     /**
-     * Reads a field differently from one schema version: from another location, or with its values mapped to others.
+     * Reads a field differently from one schema version: from another location, in another unit, or with its values
+     * mapped to others.
      *
      * @param field the name of a field that the consumer reads
      * @param pointer the field's location in the data of this version; absent if it has not moved
      * @param values what each value of this version means; all others are rejected. Empty if values are not mapped
+     * @param multiply the number that converts the unit of this version to that of the field, such as 100 from euros to
+     *     cents; absent if the unit is the same
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Adapter(
@@ -59,7 +71,11 @@ public record AcceptedVersion(
             @JsonSerialize(using = ToStringSerializer.class) @Nullable
             JsonPointer pointer,
 
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Mapping> values) {
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Mapping> values,
+            @Nullable JsonNode multiply) {
+
+        /** The most digits on either side of the decimal point. Writing out 1e999999999 would exhaust the memory. */
+        private static final int MAX_DIGITS = 400;
 
         /** A value of this version, and the value of the field that it means. */
         public record Mapping(JsonNode from, JsonNode to) {
@@ -73,8 +89,38 @@ public record AcceptedVersion(
         public Adapter {
             ContractChecks.name("/field", field);
             values = ContractChecks.copyOf("/values", values);
-            ContractChecks.require(pointer != null || !values.isEmpty(), "", "needs a pointer, values, or both");
+            ContractChecks.require(
+                    pointer != null || !values.isEmpty() || multiply != null, "", "needs pointer, values or multiply");
+            if (multiply != null) {
+                ContractChecks.require(
+                        isOrdinaryNumber(multiply) && multiply.decimalValue().signum() != 0,
+                        "/multiply",
+                        "must be a number other than 0, without quotes, such as 100 or 0.01");
+                ContractChecks.require(
+                        values.isEmpty(), "/multiply", "cannot be combined with values. Write only one of them");
+            }
             ContractChecks.distinct("/values", values, "/from", Mapping::from);
+        }
+
+        /**
+         * The exact product without trailing zeros, such as 150 for 1.50; null if the value is no number, or too long.
+         */
+        @Nullable
+        JsonNode productOf(JsonNode value) {
+            if (multiply == null || !isOrdinaryNumber(value)) {
+                return null;
+            }
+            BigDecimal product =
+                    value.decimalValue().multiply(multiply.decimalValue()).stripTrailingZeros();
+            return product.scale() > 0 ? DecimalNode.valueOf(product) : BigIntegerNode.valueOf(product.toBigInteger());
+        }
+
+        private static boolean isOrdinaryNumber(JsonNode value) {
+            if (!value.isNumber()) {
+                return false;
+            }
+            BigDecimal number = value.decimalValue();
+            return number.scale() <= MAX_DIGITS && number.precision() - (long) number.scale() <= MAX_DIGITS;
         }
 
         /** The mapped value; null if there is no mapping for this value. */
@@ -134,9 +180,17 @@ public record AcceptedVersion(
 
     /** Whether some event could have both this version and the other one. */
     public boolean overlaps(AcceptedVersion other) {
-        String own = nameOrNumber();
-        String others = other.nameOrNumber();
-        if (!isPattern() || !other.isPattern()) {
+        return names().anyMatch(own -> other.names().anyMatch(others -> overlap(own, others)));
+    }
+
+    /** Everything by which an event can name this version. */
+    private Stream<String> names() {
+        String number = hasNumber() && !isPattern() ? Long.toString(version) : null;
+        return Stream.of(name, number, AvroData.label(avroId)).filter(Objects::nonNull);
+    }
+
+    private static boolean overlap(String own, String others) {
+        if (!own.contains("*") || !others.contains("*")) {
             return PatternMatchUtils.simpleMatch(own, others) || PatternMatchUtils.simpleMatch(others, own);
         }
         // A star can stand for the whole middle of the other pattern, so only the two ends can contradict each other.
@@ -151,9 +205,25 @@ public record AcceptedVersion(
         return name == null ? Long.toString(version) : name;
     }
 
+    /** This version with a declared {@code dataschema}. */
+    public AcceptedVersion withDataschema(String uri) {
+        return new AcceptedVersion(version, name, uri, schema, avro, avroId, adapt);
+    }
+
+    /** Whether an event has a {@code dataschema}, and this version declares it. */
+    boolean declares(@Nullable String givenDataschema) {
+        return dataschema != null && dataschema.equals(givenDataschema);
+    }
+
     /** Whether an event has a {@code dataschema}, and this version declares another one. */
     public boolean contradicts(@Nullable String givenDataschema) {
         return givenDataschema != null && dataschema != null && !givenDataschema.equals(dataschema);
+    }
+
+    Violation dataschemaMismatch(String consumer) {
+        String detail =
+                "For schema version %s, %s accepts only the dataschema %s.".formatted(label(), consumer, dataschema);
+        return new Violation(Reason.DATASCHEMA_MISMATCH, detail);
     }
 
     /** Whether this version's name contains a {@code *}, as in {@code 2026-*}, and so stands for many versions. */

@@ -16,6 +16,9 @@ import tools.jackson.databind.node.ObjectNode;
 /** Writes the values that a contract reads into an event's data, each at the pointer of its field. */
 public final class AdaptedData {
 
+    /** The member of a receipt's adaptations that has the pointer of each field to write, by the field's name. */
+    static final String WRITTEN_TO = "writtenTo";
+
     /**
      * The size up to which a list is created or extended. A larger number in a pointer is treated as the name of an
      * object member, such as an id.
@@ -30,42 +33,46 @@ public final class AdaptedData {
 
     /**
      * Returns a copy of the event whose data has each of the contract's fields at its declared pointer, with defaults
-     * and mapped values filled in. The recipient can then read all schema versions in the same way. Returns the same
+     * and converted values filled in. The recipient can then read all schema versions in the same way. Returns the same
      * event if all values are already in place, or if the data is not JSON.
      *
-     * @param contract the active contract. If it no longer accepts the event, the values of the receipt are used
+     * @param event as it was received, so that no value is converted twice
+     * @param contract the active contract. If there is none, or it no longer accepts the event, the data is adapted as
+     *     it was when the event was recorded
      * @param projection the values that the consumer reads, as they are stored in the receipt
      * @param adaptations the defaults and adapters that are stored in the receipt
      */
     public static ValidEvent adapt(
-            ValidEvent event, ConsumerContract contract, String projection, @Nullable String adaptations) {
-        if (contract.reads().isEmpty() || event.json().isMissingNode()) {
+            ValidEvent event, @Nullable ConsumerContract contract, String projection, @Nullable String adaptations) {
+        if (event.json().isMissingNode()) {
             return event;
         }
-        return contract.verdict(event, List.of()) instanceof Verdict.Accepted now
-                ? write(event, contract.reads(), now.projection(), now.adaptations())
-                : write(event, contract.reads(), projection, adaptations);
+        if (contract != null
+                && (adaptations != null || !contract.partFor(event).reads().isEmpty())
+                && new ContractEvaluator(contract, event).evaluateWithoutConditions() instanceof Verdict.Accepted now) {
+            return write(event, now.projection(), now.adaptations());
+        }
+        return write(event, projection, adaptations);
     }
 
-    private static ValidEvent write(
-            ValidEvent event, List<Field> fields, String projection, @Nullable String adaptations) {
-        JsonNode values = JsonValues.parse(projection);
-        List<String> defaults = JsonValues.parse(adaptations == null ? "{}" : adaptations)
-                .path("defaults")
-                .valueStream()
-                .map(JsonNode::asString)
-                .toList();
-        List<Field> outerFirst = fields.stream()
-                .filter(field -> differs(values.path(field.name()), event.json().at(field.pointer())))
-                .sorted(Comparator.comparingInt(field -> field.pointer().length()))
-                .toList();
-        if (outerFirst.isEmpty()) {
+    private static ValidEvent write(ValidEvent event, String projection, @Nullable String adaptations) {
+        if (adaptations == null) {
             return event;
         }
+        JsonNode values = JsonValues.parse(projection);
+        JsonNode notes = JsonValues.parse(adaptations);
+        List<String> defaults =
+                notes.path("defaults").valueStream().map(JsonNode::asString).toList();
+        JsonNode pointers = notes.path(WRITTEN_TO);
+        List<String> outerFirst = pointers.propertyNames().stream()
+                .sorted(Comparator.comparingInt(
+                        field -> pointers.get(field).asString().length()))
+                .toList();
         JsonNode data = event.json().deepCopy();
-        for (Field field : outerFirst) {
-            if (!defaults.contains(field.name()) || canInsertDefault(data, field.pointer())) {
-                data = put(data, field.pointer(), values.get(field.name()));
+        for (String field : outerFirst) {
+            JsonPointer pointer = JsonPointer.compile(pointers.get(field).asString());
+            if (!defaults.contains(field) || canInsertDefault(data, pointer)) {
+                data = put(data, pointer, values.get(field));
             }
         }
         return data.equals(event.json()) ? event : event.withData(JSON.writeValueAsBytes(data), data);
@@ -75,8 +82,8 @@ public final class AdaptedData {
      * Whether the value that the contract has read for a field differs from the value at the field's pointer. Null
      * counts as equal to an absent value, because {@code default: null} only says that a field is optional.
      */
-    private static boolean differs(JsonNode value, JsonNode given) {
-        return !value.isMissingNode() && !(value.isNull() && given.isMissingNode()) && !JsonValues.same(value, given);
+    static boolean differs(JsonNode value, JsonNode given) {
+        return !(value.isNull() && given.isMissingNode()) && !value.equals(given);
     }
 
     /**

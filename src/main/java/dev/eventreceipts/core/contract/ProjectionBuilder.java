@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
@@ -23,6 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class ProjectionBuilder {
 
     private final ConsumerContract contract;
+    private final ContractPart part;
     private final AcceptedVersion accepted;
     private final long version;
     private final JsonNode data;
@@ -32,8 +34,10 @@ final class ProjectionBuilder {
     private final ArrayNode defaults = JsonNodeFactory.instance.arrayNode();
 
     /** @param version the integer of the event's schema version */
-    ProjectionBuilder(ConsumerContract contract, AcceptedVersion accepted, long version, JsonNode data) {
+    ProjectionBuilder(
+            ConsumerContract contract, ContractPart part, AcceptedVersion accepted, long version, JsonNode data) {
         this.contract = contract;
+        this.part = part;
         this.accepted = accepted;
         this.version = version;
         this.data = data;
@@ -42,10 +46,10 @@ final class ProjectionBuilder {
     Verdict build(ValidEvent event) {
         String consumer = contract.id();
         if (accepted.contradicts(event.dataschema())) {
-            violations.add(contract.dataschemaMismatch(accepted));
+            violations.add(accepted.dataschemaMismatch(consumer));
         }
 
-        contract.reads().forEach(field -> read(field, event));
+        part.reads().forEach(field -> read(field, event));
         if (accepted.schema() != null) {
             violations.addAll(accepted.schema().violations(data, consumer, accepted.label()));
         }
@@ -54,7 +58,7 @@ final class ProjectionBuilder {
             return new Verdict.Rejected(consumer, violations);
         }
         Binding.Result result =
-                contract.binding() == null ? project() : contract.binding().bind(fields, data);
+                part.binding() == null ? project() : part.binding().bind(fields, data);
         if (!result.violations().isEmpty()) {
             return new Verdict.Rejected(consumer, result.violations());
         }
@@ -67,8 +71,7 @@ final class ProjectionBuilder {
                 contract.deliverTo(),
                 key,
                 null,
-                new Verdict.ReadValues(
-                        contract.readsWholeData() ? data : result.projection(), contract.readsWholeData()),
+                new Verdict.ReadValues(part.readsWholeData() ? data : result.projection(), part.readsWholeData()),
                 result.value());
     }
 
@@ -101,6 +104,8 @@ final class ProjectionBuilder {
             readDefault(field, pointer);
         } else if (adapter != null && !adapter.values().isEmpty()) {
             readMappedValue(field, pointer, given, adapter);
+        } else if (adapter != null && adapter.multiply() != null && !given.isNull()) {
+            readMultipliedValue(field, pointer, given, adapter);
         } else if (isStorable(given) && field.allows(given, version)) {
             fields.put(field.name(), new Found(given, pointer));
             if (adapter != null) {
@@ -121,15 +126,26 @@ final class ProjectionBuilder {
         noteAdapter(field, pointer).set("from", given);
     }
 
+    private void readMultipliedValue(Field field, JsonPointer pointer, JsonNode given, Adapter adapter) {
+        JsonNode product = adapter.productOf(given);
+        if (product == null || !field.allows(product, version)) {
+            String expectation = "a number that, multiplied by %s without rounding, is %s";
+            rejectValue(field, pointer, given, expectation.formatted(adapter.multiply(), field.expectation(version)));
+            return;
+        }
+        fields.put(field.name(), new Found(product, pointer));
+        noteAdapter(field, pointer).set("from", given).set("multiply", adapter.multiply());
+    }
+
     /**
      * Whether a value can be stored. This is always true for a listener, because its {@link Binding} stores only the
      * parts that the listener's record reads, and checks those itself.
      */
     private boolean isStorable(JsonNode value) {
-        return contract.binding() != null || JsonValues.isStorable(value);
+        return part.binding() != null || JsonValues.isStorable(value);
     }
 
-    /** Notes for the receipt that an {@link Adapter} has moved or mapped a field, and returns the new entry. */
+    /** Notes for the receipt that an {@link Adapter} has changed a field, and returns the new entry. */
     private ObjectNode noteAdapter(Field field, JsonPointer pointer) {
         return adapters.addObject().put("field", field.name()).put("pointer", pointer.toString());
     }
@@ -160,8 +176,27 @@ final class ProjectionBuilder {
 
     /** The adapters and defaults that were applied, as JSON for the receipt; null if there are none. */
     private @Nullable String adaptations() {
-        return adapters.isEmpty() && defaults.isEmpty()
-                ? null
-                : "{\"adapters\":" + adapters + ",\"defaults\":" + defaults + "}";
+        ObjectNode written = listWrittenFields();
+        if (adapters.isEmpty() && defaults.isEmpty() && written.isEmpty()) {
+            return null;
+        }
+        ObjectNode all =
+                JsonNodeFactory.instance.objectNode().set("adapters", adapters).set("defaults", defaults);
+        return (written.isEmpty() ? all : all.set(AdaptedData.WRITTEN_TO, written)).toString();
+    }
+
+    /** Lists the pointer of each field that {@link AdaptedData} must write for a target. A listener needs none. */
+    private ObjectNode listWrittenFields() {
+        ObjectNode pointers = JsonNodeFactory.instance.objectNode();
+        if (part.binding() == null) {
+            for (Field field : part.reads()) {
+                JsonNode value =
+                        Objects.requireNonNull(fields.get(field.name())).value();
+                if (AdaptedData.differs(value, data.at(field.pointer()))) {
+                    pointers.put(field.name(), field.pointer().toString());
+                }
+            }
+        }
+        return pointers;
     }
 }

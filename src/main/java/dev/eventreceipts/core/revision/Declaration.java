@@ -2,6 +2,7 @@ package dev.eventreceipts.core.revision;
 
 import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.ContractPart;
 import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.contract.Contracts;
 import java.nio.charset.StandardCharsets;
@@ -22,8 +23,8 @@ public record Declaration(ConsumerContract contract, String text, String origin,
     static final String SAMPLE = "the sample";
 
     /**
-     * The warning in the log and the console about a listener that {@linkplain ConsumerContract#readsBody reads the
-     * event's body itself}.
+     * The warning in the log and the console about a listener that {@linkplain ContractPart#readsBody reads the event's
+     * body itself}.
      */
     public static final String BODY_WARNING = "The method reads the body itself, and the receiver's check does not"
             + " cover that. Before you accept another version, make sure that the method's own code can read it.";
@@ -55,10 +56,9 @@ public record Declaration(ConsumerContract contract, String text, String origin,
         return List.of(origin.split(BETWEEN_METHODS));
     }
 
-    /** The file or the method that declares one of the contract's {@link ConsumerContract#partsOrSelf}. */
-    public String originOf(ConsumerContract part) {
-        int index = contract.parts().indexOf(part);
-        return index < 0 ? origin : methodsIn(origin).get(index);
+    /** The file or the method that declares one of the contract's {@link ConsumerContract#parts}. */
+    public String originOf(ContractPart part) {
+        return isListener ? methodsIn(origin).get(contract.parts().indexOf(part)) : origin;
     }
 
     static Contracts toContracts(Collection<Declaration> declarations) {

@@ -1,6 +1,8 @@
 package dev.eventreceipts.inbound.delivery;
 
 import dev.eventreceipts.core.cloudevent.Delivery;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.ledger.ReceiptView;
@@ -19,6 +21,7 @@ import io.micrometer.observation.ObservationRegistry;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +40,7 @@ class DeliveryMonitor {
     private static final Logger log = LoggerFactory.getLogger(DeliveryMonitor.class);
 
     private final Map<String, LogLimit> logLimits = new ConcurrentHashMap<>();
+    private final Set<String> warnedOfDataschema = ConcurrentHashMap.newKeySet();
     private final DeliveryMetrics metrics;
     private final TrafficCounter traffic;
     private final ProducerActivity activity;
@@ -159,6 +163,23 @@ class DeliveryMonitor {
         outcome.storedRejections(candidate).forEach(publisher::publishEvent);
         traffic.add(measureOf(producer, outcome), producer, 1);
         countTrafficOfConsumers(outcome);
+        if (candidate instanceof Candidate.Valid valid && valid.event().dataschema() != null) {
+            valid.verdicts().stream()
+                    .filter(Verdict.Accepted.class::isInstance)
+                    .flatMap(verdict -> valid.contracts().find(verdict.consumer()).stream())
+                    .forEach(contract -> warnOnceIfDataschemaIsOverlooked(contract, valid.event()));
+        }
+    }
+
+    private void warnOnceIfDataschemaIsOverlooked(ConsumerContract contract, ValidEvent event) {
+        if (contract.overlooksDataschema(event) && warnedOfDataschema.add(contract.id())) {
+            log.warn(
+                    "{} has accepted an event as version 1 because the event names no version, but has not checked its dataschema, {}."
+                            + " If the producer announces a change with a new dataschema, that change goes unnoticed."
+                            + " Declare the dataschema of version 1: write dataschema = \"<URI>\" on the listener, or accepts: [{ version: 1, dataschema: \"<URI>\" }] in the contract file.",
+                    contract.id(),
+                    LogFormatUtils.formatValue(event.dataschema(), 200, true));
+        }
     }
 
     /**

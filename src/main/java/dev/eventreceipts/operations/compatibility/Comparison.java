@@ -7,6 +7,7 @@ import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.AvroSchema;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.ContractPart;
 import dev.eventreceipts.core.contract.Field;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
@@ -62,8 +63,8 @@ final class Comparison {
         this.current = current;
     }
 
-    private static List<String> names(ConsumerContract contract) {
-        return contract.reads().stream().map(Field::name).toList();
+    private static List<String> names(ContractPart part) {
+        return part.reads().stream().map(Field::name).toList();
     }
 
     /**
@@ -204,7 +205,8 @@ final class Comparison {
     }
 
     private boolean readsSameValues(ValidEvent event, String currentProjection, Sample sample) {
-        boolean readsAllFields = current == null || names(candidate).containsAll(names(current.partFor(event)));
+        boolean readsAllFields =
+                current == null || names(candidate.partFor(event)).containsAll(names(current.partFor(event)));
         return readsAllFields && JsonValues.sameContent(currentProjection, Objects.requireNonNull(sample.then()));
     }
 
@@ -266,23 +268,31 @@ final class Comparison {
      * version.
      */
     private String changesOfMeaning() {
-        StringBuilder changes = new StringBuilder();
-        for (AcceptedVersion version : candidate.acceptedVersions()) {
-            AvroSchema before = avro(current, version.version(), version.version())
-                    .or(() -> avro(candidate, Long.MIN_VALUE, version.version() - 1))
+        return candidate.types().stream()
+                .flatMap(type -> findChangesOfMeaning(type).stream())
+                .distinct()
+                .collect(Collectors.joining());
+    }
+
+    private List<String> findChangesOfMeaning(String type) {
+        List<AcceptedVersion> today = current == null ? List.of() : current.acceptedVersions(type);
+        List<AcceptedVersion> versions = candidate.acceptedVersions(type);
+        List<String> changes = new ArrayList<>();
+        for (AcceptedVersion version : versions) {
+            AvroSchema before = avro(today, version.version(), version.version())
+                    .or(() -> avro(versions, Long.MIN_VALUE, version.version() - 1))
                     .orElse(version.avro());
             if (version.avro() != null && before != null) {
                 version.avro()
                         .changesOfMeaning(before)
-                        .forEach(change -> changes.append(" In version %s, %s.".formatted(version.version(), change)));
+                        .forEach(change -> changes.add(" In version %s, %s.".formatted(version.version(), change)));
             }
         }
-        return changes.toString();
+        return changes;
     }
 
     /** The Avro schema of the highest version in a range. */
-    private static Optional<AvroSchema> avro(@Nullable ConsumerContract contract, long from, long to) {
-        List<AcceptedVersion> versions = contract == null ? List.of() : contract.acceptedVersions();
+    private static Optional<AvroSchema> avro(List<AcceptedVersion> versions, long from, long to) {
         return versions.stream()
                 .filter(version -> version.avro() != null && version.version() >= from && version.version() <= to)
                 .max(Comparator.comparing(AcceptedVersion::version))

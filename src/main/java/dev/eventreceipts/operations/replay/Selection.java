@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.ContractPart;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.operations.search.RejectionFilter;
@@ -11,6 +12,7 @@ import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.Position;
 import dev.eventreceipts.support.web.ProblemType;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
@@ -114,10 +116,13 @@ public record Selection(
             return (row, query, criteria) -> {
                 var version = criteria.<String>selectCase()
                         .when(row.get("schemaVersion").isNotNull(), row.<String>get("schemaVersion"));
-                for (AcceptedVersion accepted : contract.accepts()) {
-                    if (accepted.dataschema() != null) {
-                        version.when(
-                                criteria.equal(row.get("dataschema"), accepted.dataschema()), accepted.nameOrNumber());
+                for (ContractPart part : contract.parts()) {
+                    for (AcceptedVersion accepted : part.accepts()) {
+                        if (accepted.dataschema() != null) {
+                            Specification<RecordedEvent> isDeclared = Specification.allOf(
+                                    hasAnyType(part.types()), Conditions.equal("dataschema", accepted.dataschema()));
+                            version.when(isDeclared.toPredicate(row, query, criteria), accepted.nameOrNumber());
+                        }
                     }
                 }
                 return version.otherwise(ValidEvent.FIRST_VERSION.asString())
@@ -126,12 +131,16 @@ public record Selection(
         }
 
         private static <T> Specification<T> isSubscribedBy(ConsumerContract contract) {
-            Specification<T> hasType = Specification.anyOf(
-                    contract.types().stream().map(EventFilter::<T>hasType).toList());
+            Specification<T> hasType = hasAnyType(contract.types());
             if (contract.from().isEmpty()) {
                 return hasType;
             }
             return hasType.and((row, query, criteria) -> row.get("producer").in(contract.from()));
+        }
+
+        private static <T> Specification<T> hasAnyType(List<String> patterns) {
+            return Specification.anyOf(
+                    patterns.stream().map(EventFilter::<T>hasType).toList());
         }
 
         private static <T> Specification<T> hasType(String pattern) {

@@ -179,7 +179,7 @@ public class EventTypeService {
             return row.kind().version();
         }
         return contracts.current().find(row.kind().consumer()).stream()
-                .flatMap(contract -> contract.acceptedVersions().stream())
+                .flatMap(contract -> contract.acceptedVersions(row.kind().type()).stream())
                 .filter(version -> version.isNamed(LongNode.valueOf(row.kind().schemaVersion())))
                 .map(AcceptedVersion::nameOrNumber)
                 .findFirst()

@@ -184,13 +184,15 @@ class QueryController {
     @GetMapping("/consumers")
     Consumers listConsumers() {
         return new Consumers(
-                new Page<>(contracts.current().all(), null), contracts.problem().orElse(null));
+                new Page<>(
+                        contracts.current().all().stream().map(ConsumerView::of).toList(), null),
+                contracts.problem().orElse(null));
     }
 
     /** A consumer's active contract. */
     @GetMapping("/consumers/{id}")
-    ConsumerContract getConsumer(@PathVariable String id) {
-        return findContract(id);
+    ConsumerView getConsumer(@PathVariable String id) {
+        return ConsumerView.of(findContract(id));
     }
 
     private ConsumerContract findContract(String id) {
@@ -206,6 +208,6 @@ class QueryController {
 
     /** @param problem why the contract files on disk are not active; absent if they are */
     record Consumers(
-            @JsonUnwrapped Page<ConsumerContract> page,
+            @JsonUnwrapped Page<ConsumerView> page,
             @Nullable String problem) {}
 }

@@ -6,6 +6,7 @@ import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.ContractPart;
 import dev.eventreceipts.core.contract.Ordering;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.revision.Declaration;
@@ -30,8 +31,8 @@ final class Listener implements Handler {
      * Orders the parts of the contract (one per method) by type and then by version. The methods' names are ignored, so
      * that renaming a method does not change the stored contract.
      */
-    private static final Comparator<ConsumerContract> ORDER_OF_PARTS = Comparator.comparing(
-                    (ConsumerContract part) -> part.types().toString())
+    private static final Comparator<ContractPart> ORDER_OF_PARTS = Comparator.comparing(
+                    (ContractPart part) -> part.types().toString())
             .thenComparing(
                     part -> part.acceptedVersions().get(0),
                     Comparator.comparingLong(AcceptedVersion::version).thenComparing(AcceptedVersion::nameOrNumber));
@@ -47,14 +48,14 @@ final class Listener implements Handler {
      */
     Listener(List<ListenerMethod> methods) {
         this.methods = methods.stream()
-                .sorted(Comparator.comparing(ListenerMethod::contract, ORDER_OF_PARTS))
+                .sorted(Comparator.comparing(ListenerMethod::part, ORDER_OF_PARTS))
                 .toList();
         for (int i = 0; i < methods.size(); i++) {
             for (ListenerMethod earlier : this.methods.subList(0, i)) {
                 checkTogether(earlier, this.methods.get(i));
             }
         }
-        this.contract = ConsumerContract.ofParts(
+        this.contract = ConsumerContract.combine(
                 this.methods.stream().map(ListenerMethod::contract).toList());
     }
 
@@ -67,31 +68,26 @@ final class Listener implements Handler {
             throw new InvalidSetupException(
                     both
                             + "and some event matches both: %s, and %s."
-                                    .formatted(describeEvents(one), describeEvents(other)),
-                    "Give them different types or versions; a different when is not enough. Use another id only for other work on the same events, never for another version.");
+                                    .formatted(
+                                            first.part().describeEvents(),
+                                            second.part().describeEvents()),
+                    "Give them different types or versions; a different when or dataschema is not enough. Use another id only for other work on the same events, never for another version.");
         }
         String attribute = findDifferentAttribute(first, second);
         if (attribute != null) {
             throw new InvalidSetupException(
                     both + "but differ in " + attribute + ".",
-                    "Methods with one id are one consumer, so only their type, versions and when may differ. Give both the same "
+                    "Methods with one id are one consumer, so only their type, versions, dataschema and when may differ. Give both the same "
                             + attribute + ".");
         }
         Ordering order = one.order();
-        if (order != null && readsField(one, order.key()) != readsField(other, order.key())) {
+        if (order != null
+                && first.part().readsField(order.key()) != second.part().readsField(order.key())) {
             throw new InvalidSetupException(
                     both + "but only one of them has a record with the key " + order.key() + ".",
                     "Give each record a component " + order.key()
                             + ". If the field has another name in the event, add @JsonAlias or @At to that component.");
         }
-    }
-
-    /** For example, {@code [com.acme.counted] in versions [1, 2]}. */
-    private static String describeEvents(ConsumerContract part) {
-        return part.types() + " in versions "
-                + part.acceptedVersions().stream()
-                        .map(AcceptedVersion::nameOrNumber)
-                        .toList();
     }
 
     private static @Nullable String findDifferentAttribute(ListenerMethod first, ListenerMethod second) {
@@ -117,10 +113,6 @@ final class Listener implements Handler {
         attributes.put("concurrency", Optional.ofNullable(method.limits().concurrency()));
         attributes.put("noRetryFor", method.limits().noRetryFor());
         return attributes;
-    }
-
-    private static boolean readsField(ConsumerContract part, String name) {
-        return part.reads().stream().anyMatch(field -> field.name().equals(name));
     }
 
     ConsumerContract contract() {
@@ -156,7 +148,7 @@ final class Listener implements Handler {
         Map<ListenerMethod, List<ListenerMethod.Accepted>> byMethod = new LinkedHashMap<>();
         for (Input input : inputs) {
             ListenerMethod.Accepted event = accept(input.receipt(), input.event());
-            int part = contract.partsOrSelf().indexOf(contract.partFor(input.event()));
+            int part = contract.parts().indexOf(contract.partFor(input.event()));
             byMethod.computeIfAbsent(methods.get(part), method -> new ArrayList<>())
                     .add(event);
         }

@@ -6,6 +6,7 @@ import dev.eventreceipts.core.cloudevent.OwnEvents;
 import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.Condition;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.ContractPart;
 import dev.eventreceipts.core.contract.Field;
 import dev.eventreceipts.core.contract.InvalidContractException;
 import dev.eventreceipts.core.contract.Ordering;
@@ -61,23 +62,37 @@ final class ListenerContractFactory {
                 && fields.stream().noneMatch(field -> field.name().equals("subject"))) {
             producers.forEach(producer -> warnIfWithoutSubject(annotation.id(), producer));
         }
+        List<Condition> conditions = Stream.of(annotation.when())
+                .map(ListenerContractFactory::parseCondition)
+                .toList();
+        List<AcceptedVersion> versions = stripeTypes.isEmpty()
+                ? findVersions(annotation, producers)
+                : StripeBinding.findVersions(AcceptedVersion.fromNames(List.of(annotation.versions())));
+        var part = new ContractPart(
+                List.of(annotation.type()),
+                conditions,
+                addDataschema(annotation, versions),
+                fields,
+                stripeTypes.isEmpty() ? binding : new StripeBinding(annotation, stripeTypes, binding, producers),
+                false);
         return new ConsumerContract(
                 annotation.id(),
                 List.of(annotation.from()),
-                List.of(annotation.type()),
-                Stream.of(annotation.when())
-                        .map(ListenerContractFactory::parseCondition)
-                        .toList(),
                 1,
-                stripeTypes.isEmpty()
-                        ? findVersions(annotation, producers)
-                        : StripeBinding.findVersions(AcceptedVersion.fromNames(List.of(annotation.versions()))),
-                fields,
                 findOrdering(annotation, fields),
                 annotation.id(),
-                stripeTypes.isEmpty() ? binding : new StripeBinding(annotation, stripeTypes, binding, producers),
-                false,
-                List.of());
+                List.of(part));
+    }
+
+    private static List<AcceptedVersion> addDataschema(WebhookListener annotation, List<AcceptedVersion> versions) {
+        if (annotation.dataschema().isEmpty()) {
+            return versions;
+        }
+        AcceptedVersion version = versions.isEmpty() ? AcceptedVersion.FIRST : versions.get(0);
+        Assert.isTrue(
+                versions.size() <= 1 && !version.isPattern(),
+                "a dataschema identifies one version, so versions must be neither a list nor a pattern. Write one method for each dataschema, with the same id");
+        return List.of(version.withDataschema(annotation.dataschema()));
     }
 
     private static void warnIfWithoutSubject(String listener, Producer producer) {

@@ -6,6 +6,7 @@ import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.ContractPart;
 import dev.eventreceipts.core.contract.InvalidContractException;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
@@ -195,6 +196,11 @@ final class ListenerMethod {
 
     ConsumerContract contract() {
         return declared;
+    }
+
+    /** The only part of the {@link #contract}. */
+    ContractPart part() {
+        return declared.parts().get(0);
     }
 
     Handler.Limits limits() {

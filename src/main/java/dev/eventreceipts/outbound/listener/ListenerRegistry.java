@@ -178,10 +178,10 @@ class ListenerRegistry implements ContractSource, Handler.Source {
     }
 
     private static void warnIfReadsBody(ListenerMethod method) {
-        if (method.contract().readsBody()) {
+        if (method.part().readsBody()) {
             // Log only at INFO if the method also takes a record. It then often takes the CloudEvent or the body just
             // to read an attribute or to archive the event.
-            log.atLevel(method.contract().binding() == null ? Level.WARN : Level.INFO)
+            log.atLevel(method.part().binding() == null ? Level.WARN : Level.INFO)
                     .log("The listener {}: {}", method, Declaration.BODY_WARNING);
         }
     }

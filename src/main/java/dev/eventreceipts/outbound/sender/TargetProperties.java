@@ -297,17 +297,17 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
         }
 
         /**
-         * Returns the event as this target gets it. Moved fields, defaults and mapped values are written where the
+         * Returns the event as this target gets it. Moved fields, defaults and converted values are written where the
          * contract reads them, unless the target is configured with {@code send: original}.
          */
         ValidEvent eventOf(OutboxMessage message, Contracts contracts) {
             StoredReceipt receipt = message.receipt();
             ValidEvent original = receipt.event().toValidEvent();
-            return contracts
-                    .find(message.consumer())
-                    .filter(contract -> send != Body.ORIGINAL)
-                    .map(contract -> AdaptedData.adapt(original, contract, receipt.projection(), receipt.adaptations()))
-                    .orElse(original);
+            if (send == Body.ORIGINAL) {
+                return original;
+            }
+            ConsumerContract contract = contracts.find(message.consumer()).orElse(null);
+            return AdaptedData.adapt(original, contract, receipt.projection(), receipt.adaptations());
         }
 
         private static boolean isHttpUrl(String url) {

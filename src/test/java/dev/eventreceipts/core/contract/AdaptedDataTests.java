@@ -5,14 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
 /** The data that a target gets. */
 class AdaptedDataTests {
+
+    private static final String MULTIPLYING =
+            "accepts: [{ version: 1, adapt: [{ field: f, multiply: %s }] }], reads: [{ field: f, type: %s }]";
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -52,13 +57,54 @@ class AdaptedDataTests {
                 .isEqualTo(expected);
     }
 
-    @Test
-    void activeContractIsUsedAndOtherwiseTheReceipt() {
-        String keys =
-                "accepts: [{ version: %d, adapt: [{ field: f, pointer: /g }] }], reads: [{ field: f, type: any }]";
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            100  | integer                | {"f":1.50}                  | {"f":150}
+            100  | integer                | {"f":19.99}                 | {"f":1999}
+            100  | integer                | {"f":-1e2}                  | {"f":-10000}
+            100  | integer                | {"f":0.00}                  | {"f":0}
+            100  | integer                | {"f":92233720368547758.09}  | {"f":9223372036854775809}
+            100  | number                 | {"f":1.005}                 | {"f":100.5}
+            0.01 | number                 | {"f":150}                   | {"f":1.5}
+            100  | integer, default: 7    | {}                          | {"f":7}
+            100  | integer, default: null | {"f":null}                  | {"f":null}
+            """)
+    void givenNumberIsMultipliedExactly(String factor, String type, String data, String expected) {
+        assertThat(send(MULTIPLYING.formatted(factor, type), data)).isEqualTo(expected);
+    }
 
-        assertThat(send(keys.formatted(1), "{\"g\":1}")).isEqualTo("{\"g\":1,\"f\":1}");
-        assertThat(send(keys.formatted(2), "{\"g\":1}")).isEqualTo("{\"g\":1,\"f\":\"recorded\"}");
+    @ParameterizedTest
+    @ValueSource(strings = {"1.005", "2", "\"1.50\"", "null", "1e999999999", "1e-2147483647"})
+    void valueWhoseProductDoesNotFitTheFieldIsRejected(String value) {
+        ConsumerContract contract = contract(MULTIPLYING.formatted("100", "integer, values: [100, 101, 150]"));
+
+        assertThat(contract.verdict(event("{\"f\":" + value + "}")))
+                .isInstanceOfSatisfying(
+                        Verdict.Rejected.class,
+                        rejected ->
+                                assertThat(rejected.violations().get(0).code()).isEqualTo("invalid-data-f"));
+    }
+
+    /** A rollback can remove the version, the type or the whole consumer while an event waits for its target. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            types: [paid], reads: [{ field: f, type: any, pointer: /sum }]                | {"sum":1.5}
+            types: [paid]                                                                 | {"sum":1.5}
+            types: [paid], versions: [2], reads: [{ field: f, type: any, pointer: /tax }] | {"sum":150}
+            types: [refunded], reads: [{ field: f, type: any, pointer: /sum }]            | {"sum":150}
+                                                                                          | {"sum":150}
+            """)
+    void activeContractIsUsedAndOtherwiseTheReceipt(@Nullable String activeKeys, String expected) {
+        ValidEvent event = event("{\"sum\":1.5}");
+        var receipt = (Verdict.Accepted)
+                contract(MULTIPLYING.formatted("100", "integer, pointer: /sum")).verdict(event);
+        ConsumerContract active =
+                activeKeys == null ? null : ContractYamlTests.read("{ id: a, %s }".formatted(activeKeys));
+
+        assertThat(AdaptedData.adapt(event, active, receipt.projection(), receipt.adaptations())
+                        .data())
+                .asString(UTF_8)
+                .isEqualTo(expected);
     }
 
     @Test
@@ -69,13 +115,20 @@ class AdaptedDataTests {
     }
 
     private static String send(String keys, String data) {
-        ValidEvent event = event("application/json", data.getBytes(UTF_8), JsonValues.parse(data));
-        return new String(adapt(keys, event).data(), UTF_8);
+        assertThat(contract(keys).verdict(event(data))).isInstanceOf(Verdict.Accepted.class);
+        return new String(adapt(keys, event(data)).data(), UTF_8);
     }
 
     private static ValidEvent adapt(String keys, ValidEvent event) {
-        ConsumerContract contract = ContractYamlTests.read("{ id: a, types: [paid], %s }".formatted(keys));
-        return AdaptedData.adapt(event, contract, "{\"f\":\"recorded\"}", null);
+        return AdaptedData.adapt(event, contract(keys), "{}", null);
+    }
+
+    private static ConsumerContract contract(String keys) {
+        return ContractYamlTests.read("{ id: a, types: [paid], %s }".formatted(keys));
+    }
+
+    private static ValidEvent event(String data) {
+        return event("application/json", data.getBytes(UTF_8), JsonValues.parse(data));
     }
 
     private static ValidEvent event(String mediaType, byte[] data, JsonNode json) {

@@ -110,7 +110,6 @@ class ContractYamlTests {
             `result-version: 1`     | `result-version 1`      | line 4, column 1: not valid YAML: could not find expected ':'
             `{ version: 1 }`        | `{ version: 1`          | line 6, column 12: not valid YAML: expected ',' or '}'
             `{ version: 1 }`        | `&v { version: 1 }\n  - *v` | line 6, column 5: aliases (*name) are not supported
-            `reads:`                | `---\nreads:`           | line 12, column 1: only one contract is allowed
             `id: `                  | `id: @`                 | line 1, column 5: not valid YAML: found character '@'
             """)
     void brokenYamlIsReportedWithItsPlace(String text, String instead, String message) {
@@ -121,6 +120,22 @@ class ContractYamlTests {
     @ValueSource(strings = {"", "- a", "text", "{}", "# nothing", "42", "null", "&a [*a]", "id: !!java.net.URL []"})
     void anythingElseIsNoContract(String yaml) {
         assertInvalid(yaml, "line 1, column ");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            multiply: 100, values: [{ from: 1, to: 2 }] | integer | cannot be combined with values
+            multiply: 0                                 | integer | must be a number other than 0
+            multiply: "100"                             | integer | must be a number other than 0, without quotes
+            multiply: null, pointer: /euros             | integer | must be a number other than 0
+            multiply: 1e999999999                       | integer | must be a number other than 0
+            multiply: 100                               | string  | needs a field of the type integer or number
+            """)
+    void factorThatCannotWorkIsReported(String adapter, String type, String problem) {
+        String yaml =
+                "id: a\ntypes: [a]\naccepts: [{ version: 1, adapt: [{ field: f, %s }] }]\nreads: [{ field: f, type: %s }]";
+
+        assertInvalid(yaml.formatted(adapter, type), "line 3, column 55: multiply " + problem);
     }
 
     private static void assertInvalid(String yaml, String message) {
@@ -153,7 +168,7 @@ class ContractYamlTests {
         ConsumerContract contract =
                 read(ORDERS.replace("{ field: count, type: integer, default: 1, since: 2 }", field));
 
-        assertThat(contract.reads().get(1).defaultValue()).hasToString(json);
+        assertThat(contract.parts().get(0).reads().get(1).defaultValue()).hasToString(json);
     }
 
     @Test
@@ -166,11 +181,11 @@ class ContractYamlTests {
                 reads: [ { field: a/b~c, type: string }, { field: all, type: object, pointer: "" } ]
                 """);
 
-        assertThat(contract.reads())
+        assertThat(contract.parts().get(0).reads())
                 .extracting(field -> field.pointer().toString())
                 .containsExactly("/a~1b~0c", "");
-        assertThat(contract.accepts().get(0).name()).isEqualTo("1.10");
-        assertThat(contract.reads().get(0).defaultValue()).isNull();
+        assertThat(contract.acceptedVersions().get(0).name()).isEqualTo("1.10");
+        assertThat(contract.parts().get(0).reads().get(0).defaultValue()).isNull();
     }
 
     @Test
@@ -186,6 +201,7 @@ class ContractYamlTests {
                     adapt:
                       - { field: status, pointer: /state, values: [{ from: PAID, to: paid }, { from: , to: "1" }] }
                       - { field: whole, pointer: "" }
+                      - { field: amount, multiply: 0.01 }
                 reads:
                   - { field: status, type: string, values: [paid, "1", "", " x ", "[]", "null"], pointer: "/a~1b/~0" }
                   - { field: amount, type: number, values: [1.50, 1E+400, 3], default: 3, since: 2 }
@@ -230,8 +246,9 @@ class ContractYamlTests {
     /** As queries show it. */
     @Test
     void jsonHasTheNamesOfTheKeysInCamelCase() {
-        assertThat(JsonMapper.shared().writeValueAsString(read(ORDERS))).isEqualTo("""
-                {"id":"orders-projection@1","types":["com.example.order.status.changed"],"resultVersion":1,\
+        assertThat(JsonMapper.shared().writeValueAsString(read(ORDERS).parts().get(0)))
+                .isEqualTo("""
+                {"types":["com.example.order.status.changed"],\
                 "accepts":[{"version":1},{"version":2,"adapt":[{"field":"status","pointer":"/state",\
                 "values":[{"from":"PAID","to":"paid"},{"from":7,"to":"void"}]}]}],\
                 "reads":[{"field":"status","type":"string","pointer":"/status","values":["paid","void"]},\
@@ -244,9 +261,11 @@ class ContractYamlTests {
 
         ConsumerContract contract = read(shortest);
 
-        assertThat(read(contract.toYaml()).accepts()).isEmpty();
-        assertThat(contract.withAccepts(contract.acceptedVersions()))
-                .isEqualTo(read("{ id: mail, types: [order.paid], result-version: 1, accepts: [{ version: 1 }] }"));
+        assertThat(read(contract.toYaml()).parts().get(0).accepts()).isEmpty();
+        assertThat(contract.resultVersion()).isEqualTo(1);
+        assertThat(contract.acceptedVersions())
+                .isEqualTo(read("{ id: mail, types: [order.paid], accepts: [{ version: 1 }] }")
+                        .acceptedVersions());
     }
 
     /** The JSON Schema beside the sample contract, which editors use, accepts what the receiver accepts. */
@@ -278,7 +297,7 @@ class ContractYamlTests {
     void exampleIsValidAndNamesTheSchemaForEditors(String file) throws IOException {
         String text = Files.readString(Project.file(file));
 
-        assertThat(read(text).reads()).isNotEmpty();
+        assertThat(read(text).parts().get(0).reads()).isNotEmpty();
         assertThat(text).startsWith("# yaml-language-server: $schema=").containsPattern("[=/]contract.schema.json\n");
     }
 

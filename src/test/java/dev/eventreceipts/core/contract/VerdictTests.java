@@ -38,13 +38,13 @@ class VerdictTests {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            1            | {"status":"paid","x":"\\u0000"}                  | 1 {"status":"paid","currency":"EUR","coupon":null} {"adapters":[],"defaults":["currency","coupon"]}
+            1            | {"status":"paid","x":"\\u0000"}                  | 1 {"status":"paid","currency":"EUR","coupon":null} {"adapters":[],"defaults":["currency","coupon"],"writtenTo":{"currency":"/currency"}}
             1.0          | {"status":"paid","currency":"USD","coupon":null} | 1 {"status":"paid","currency":"USD","coupon":null} null
-            1e0          | {"status":"paid","state":"VOID"}                 | 1 {"status":"paid","currency":"EUR","coupon":null} {"adapters":[],"defaults":["currency","coupon"]}
-            "2026-05-01" | {"status":"void","coupon":"c"}                   | 2 {"status":"void","currency":"EUR","coupon":"c"} {"adapters":[],"defaults":["currency"]}
-            3            | {"state":"PAID","money":{"currency":"USD"},"coupon":"c"} | 3 {"status":"paid","currency":"USD","coupon":"c"} {"adapters":[{"field":"status","pointer":"/state","from":"PAID"},{"field":"currency","pointer":"/money/currency"}],"defaults":[]}
-            3            | {"state":7.0,"money":{"currency":"USD"},"coupon":"c"}    | 3 {"status":"void","currency":"USD","coupon":"c"} {"adapters":[{"field":"status","pointer":"/state","from":7.0},{"field":"currency","pointer":"/money/currency"}],"defaults":[]}
-            3            | {"state":null,"money":{"currency":"USD"},"coupon":"c"}   | 3 {"status":"paid","currency":"USD","coupon":"c"} {"adapters":[{"field":"status","pointer":"/state","from":null},{"field":"currency","pointer":"/money/currency"}],"defaults":[]}
+            1e0          | {"status":"paid","state":"VOID"}                 | 1 {"status":"paid","currency":"EUR","coupon":null} {"adapters":[],"defaults":["currency","coupon"],"writtenTo":{"currency":"/currency"}}
+            "2026-05-01" | {"status":"void","coupon":"c"}                   | 2 {"status":"void","currency":"EUR","coupon":"c"} {"adapters":[],"defaults":["currency"],"writtenTo":{"currency":"/currency"}}
+            3            | {"state":"PAID","money":{"currency":"USD"},"coupon":"c"} | 3 {"status":"paid","currency":"USD","coupon":"c"} {"adapters":[{"field":"status","pointer":"/state","from":"PAID"},{"field":"currency","pointer":"/money/currency"}],"defaults":[],"writtenTo":{"status":"/status","currency":"/currency"}}
+            3            | {"state":7.0,"money":{"currency":"USD"},"coupon":"c"}    | 3 {"status":"void","currency":"USD","coupon":"c"} {"adapters":[{"field":"status","pointer":"/state","from":7.0},{"field":"currency","pointer":"/money/currency"}],"defaults":[],"writtenTo":{"status":"/status","currency":"/currency"}}
+            3            | {"state":null,"money":{"currency":"USD"},"coupon":"c"}   | 3 {"status":"paid","currency":"USD","coupon":"c"} {"adapters":[{"field":"status","pointer":"/state","from":null},{"field":"currency","pointer":"/money/currency"}],"defaults":[],"writtenTo":{"status":"/status","currency":"/currency"}}
             """)
     void acceptedEventHasTheValuesThatTheConsumerReads(String version, String data, String expected) {
         Verdict.Accepted accepted = (Verdict.Accepted) ORDERS.verdict(event(version, null, data));

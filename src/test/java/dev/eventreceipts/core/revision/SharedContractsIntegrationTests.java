@@ -10,6 +10,7 @@ import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,12 +19,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.htmlunit.WebClient;
 import org.htmlunit.html.DomNode;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Instances with different files share one PostgreSQL. Each test has a consumer of its own, named as its type. */
@@ -110,6 +115,66 @@ class SharedContractsIntegrationTests {
                         assertThat(receiver.metadata().declarations()).containsKey("both"));
         assertThat(one.client.get("/consumers/both/revisions").body().path("items"))
                 .hasSize(1);
+    }
+
+    @Test
+    void instanceWithoutTheFileMultipliesOnceInAReplayAndInAResend() throws IOException {
+        String database = PostgresServer.newDatabase();
+        String cents = """
+                id: books
+                types: [books]
+                reads: [{ field: amount, type: integer }]
+                deliver-to: billing
+                """;
+        String euros = cents + "accepts: [{ version: 2, adapt: [{ field: amount, multiply: 100 }] }]";
+        List<String> bodies = new CopyOnWriteArrayList<>();
+        try (WebServer billing = new WebServer(exchange -> {
+                    bodies.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+                    WebServer.answer(204).handle(exchange);
+                });
+                Node withFile = new Node(database, cents);
+                Node withTarget = new Node(
+                        database,
+                        contract("other", 1),
+                        "--event-receipts.targets.billing.url=" + billing.url(),
+                        "--event-receipts.targets.billing.idempotent=true")) {
+            Map<String, String> json = Map.of("Content-Type", "application/json");
+            Map<String, String> headers = Receiver.headers(Receiver.newId());
+            headers.put("ce-type", "books");
+            Receiver client = withFile.client;
+            String rejection = client.post("/events", headers, "{\"schemaVersion\":2,\"amount\":1.50}")
+                    .at("/rejection");
+
+            withFile.declare("first", cents + "---\n" + euros);
+            String message = "/messages/"
+                    + client.post(rejection + "/replay", json, "{}").at("/receipts/0/id");
+            await().atMost(TIMEOUT)
+                    .until(() -> client.get(message).at("/outcome").equals("delivered"));
+            assertThat(client.post(message + "/resend", json, "{\"reason\":\"lost\",\"processAgain\":true}")
+                            .status())
+                    .isEqualTo(200);
+
+            await().atMost(TIMEOUT).until(() -> bodies.size() == 2);
+            assertThat(bodies).containsOnly("{\"schemaVersion\":2,\"amount\":150}");
+            assertThat(withTarget.client.get("/consumers/books").at("/parts/1/accepts/0/adapt/0/multiply"))
+                    .isEqualTo("100");
+        }
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void uncheckedDataschemaIsLoggedOnceForEachConsumer(CapturedOutput log) {
+        one.declare("unchecked", contract("unchecked", 1));
+
+        for (String dataschema : List.of("urn:cents", "urn:euros")) {
+            Map<String, String> headers = Receiver.headers(Receiver.newId());
+            headers.putAll(Map.of("ce-type", "unchecked", "ce-dataschema", dataschema));
+            assertThat(one.client.post("/events", headers, "{}").status()).isEqualTo(201);
+        }
+
+        assertThat(log)
+                .containsOnlyOnce("unchecked has accepted an event as version 1")
+                .contains("its dataschema, urn:cents", "Declare the dataschema of version 1");
     }
 
     @Test

@@ -86,8 +86,8 @@ class ListenerAnnotationsTests {
         assertThat(contract.id()).isEqualTo("ship-toys");
         assertThat(contract.from()).containsExactly("github");
         assertThat(contract.types()).containsExactly("a", "b", "c", "d", "${e}#{f}");
-        assertThat(contract.accepts().get(0).version()).isEqualTo(2);
-        assertThat(contract.when()).singleElement().hasToString("/livemode=true");
+        assertThat(contract.acceptedVersions().get(0).version()).isEqualTo(2);
+        assertThat(contract.parts().get(0).when()).singleElement().hasToString("/livemode=true");
         assertThat(Objects.requireNonNull(contract.order()).key()).isEqualTo("subject");
     }
 

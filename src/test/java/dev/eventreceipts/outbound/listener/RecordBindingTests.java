@@ -9,6 +9,7 @@ import dev.eventreceipts.At;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.ContractPart;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.provider.PayloadStyle;
@@ -365,19 +366,8 @@ class RecordBindingTests {
         application.refresh();
         var binding = new JacksonBinding("shop", type, style, new Host(application));
         List<AcceptedVersion> versions = AcceptedVersion.fromNames(List.of("1"));
-        var contract = new ConsumerContract(
-                "shop",
-                List.of(),
-                List.of("*"),
-                List.of(),
-                1,
-                versions,
-                binding.fields(),
-                null,
-                null,
-                binding,
-                false,
-                List.of());
+        var part = new ContractPart(List.of("*"), List.of(), versions, binding.fields(), binding, false);
+        var contract = new ConsumerContract("shop", List.of(), 1, null, null, List.of(part));
         return contract.verdict(new ValidEvent(
                 "1",
                 "urn:a",

@@ -22,10 +22,12 @@ import dev.eventreceipts.test.TestReceipts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.BeanUtils;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -105,6 +107,62 @@ class SeveralMethodsTests {
                     : accepted.key().value() + " " + accepted.readValues().values();
         }
         return ((Verdict.Rejected) verdict).violations().get(0).detail();
+    }
+
+    static class WithDataschemas {
+        private final List<Object> received = new ArrayList<>();
+
+        @WebhookListener(id = "stock", type = "counted", dataschema = "urn:counted:1")
+        void on(Counted counted) {
+            received.add(counted);
+        }
+
+        @WebhookListener(id = "stock", type = "counted", versions = "2", dataschema = "urn:counted:2")
+        void on(CountedV2 counted) {
+            received.add(counted);
+        }
+    }
+
+    @Test
+    void dataschemaChoosesTheMethodOfAnEventWithoutAVersion() throws Exception {
+        var stock = new WithDataschemas();
+        Listener listener = findOnly(stock);
+
+        call(listener, event("counted", "urn:counted:2", "{'sku':'a','count':1,'quantity':2}"));
+        call(listener, event("counted", "urn:counted:1", "{'sku':'a','count':1,'quantity':2}"));
+
+        assertThat(stock.received).containsExactly(new CountedV2("a", 2), new Counted("a", 1));
+    }
+
+    @Test
+    void instanceWithoutTheCodeRejectsAnUnknownDataschema() {
+        ConsumerContract stored = ContractYaml.readListener(
+                findOnly(new WithDataschemas()).declaration().text());
+
+        assertThat(describe(stored.verdict(event("counted", "urn:counted:3", "{'sku':'a','count':1}"))))
+                .contains("accepts only the dataschema urn:counted:1");
+    }
+
+    static class DataschemaOfTwoVersions {
+        @WebhookListener(
+                id = "stock",
+                type = "counted",
+                versions = {"1", "2"},
+                dataschema = "urn:counted")
+        void on(Counted counted) {}
+    }
+
+    static class DataschemaOfAPattern {
+        @WebhookListener(id = "stock", type = "counted", versions = "*", dataschema = "urn:counted")
+        void on(Counted counted) {}
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {DataschemaOfTwoVersions.class, DataschemaOfAPattern.class})
+    void dataschemaNeedsExactlyOneVersion(Class<?> listener) {
+        assertThatExceptionOfType(InvalidSetupException.class)
+                .isThrownBy(() -> find(BeanUtils.instantiateClass(listener)))
+                .withMessageContaining("Write one method for each dataschema");
     }
 
     static class Renamed {
@@ -308,9 +366,24 @@ class SeveralMethodsTests {
     }
 
     private static ValidEvent event(String type, String data) {
+        return event(type, null, data);
+    }
+
+    private static ValidEvent event(String type, @Nullable String dataschema, String data) {
         JsonNode json = JsonValues.parse(data.replace('\'', '"'));
         return new ValidEvent(
-                "1", "urn:a", type, null, null, null, null, Map.of(), null, json, json.get("schemaVersion"), null);
+                "1",
+                "urn:a",
+                type,
+                null,
+                null,
+                dataschema,
+                null,
+                Map.of(),
+                null,
+                json,
+                json.get("schemaVersion"),
+                null);
     }
 
     private static Listener findOnly(Object bean) {

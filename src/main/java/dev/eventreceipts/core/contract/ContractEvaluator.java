@@ -1,0 +1,171 @@
+package dev.eventreceipts.core.contract;
+
+import dev.eventreceipts.core.cloudevent.AvroData;
+import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.cloudevent.Violation;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.StringUtils;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Gives one consumer's {@link Verdict} on one event.
+ *
+ * <p>The version is checked before the {@code when} conditions, because a value may mean something else in an unknown
+ * version. An event that fails either check is not validated any further. Otherwise every violation is listed:
+ * {@code dataschema}, then the fields in the order of the contract, then those of the JSON Schema.
+ */
+final class ContractEvaluator {
+
+    private final ConsumerContract contract;
+    private final ValidEvent event;
+    private final List<AcceptedVersion> versions;
+    private final VersionMatch match;
+    private final ContractPart part;
+
+    ContractEvaluator(ConsumerContract contract, ValidEvent event) {
+        this.contract = contract;
+        this.event = event;
+        this.versions = contract.acceptedVersions(event.type());
+        this.match = VersionMatch.find(event, versions);
+        this.part = contract.partFor(event.type(), match.accepted());
+    }
+
+    Verdict evaluate() {
+        return evaluate(part.when());
+    }
+
+    /** Evaluates an event that is already recorded, and that a new {@code when} condition therefore cannot filter. */
+    Verdict evaluateWithoutConditions() {
+        return evaluate(List.of());
+    }
+
+    private Verdict evaluate(List<Condition> conditions) {
+        if (versions.isEmpty()) {
+            return reject(Reason.TYPE_NOT_IN_CONTRACT, contract.id() + " does not subscribe to this type.");
+        }
+        Violation incompatibility = findIncompatibility();
+        if (incompatibility != null && incompatibility.reason() == Reason.SCHEMA_VERSION_NOT_ACCEPTED) {
+            return reject(incompatibility);
+        }
+        AcceptedVersion accepted = match.accepted();
+        if (accepted == null) {
+            return rejectVersion();
+        }
+        if (event.schemaVersion() == null && accepted.contradicts(event.dataschema())) {
+            // The event counts as version 1, but its dataschema shows that it has another, unknown version.
+            return reject(accepted.dataschemaMismatch(contract.id()));
+        }
+        if (lacksAvroSchema(accepted)) {
+            String detail = "%s has no Avro schema for version %s.".formatted(contract.id(), accepted.label());
+            return reject(Reason.SCHEMA_VERSION_NOT_ACCEPTED, detail);
+        }
+        JsonNode data = accepted.read(event);
+        if (data == null) {
+            String detail = "The data do not match the Avro schema of version " + accepted.label() + ".";
+            return reject(Reason.DATA_VIOLATES_SCHEMA, detail);
+        }
+        Verdict ofConditions = testConditions(conditions, accepted, data);
+        if (ofConditions != null) {
+            return ofConditions;
+        }
+        if (incompatibility != null) {
+            return reject(incompatibility);
+        }
+        return new ProjectionBuilder(contract, part, accepted, numberOf(accepted), data).build(event);
+    }
+
+    @Nullable
+    Violation findIncompatibility() {
+        return part.binding() == null ? null : part.binding().findIncompatibility(event.json());
+    }
+
+    /** Whether the contract needs values from Avro data, but has no schema to decode this version. */
+    private boolean lacksAvroSchema(AcceptedVersion accepted) {
+        return AvroData.isAvro(event.datacontenttype()) && accepted.avro() == null && part.readsData();
+    }
+
+    /**
+     * Filters the event if it fails a condition, and otherwise rejects it if a condition cannot read its data.
+     *
+     * @return null if the event meets all conditions
+     */
+    private @Nullable Verdict testConditions(List<Condition> conditions, AcceptedVersion accepted, JsonNode data) {
+        Verdict unreadable = null;
+        for (Condition condition : conditions) {
+            String need = condition.findUnmetNeed(event, data);
+            if (need == null && !condition.holds(event, data)) {
+                return accepted.contradicts(event.dataschema())
+                        ? reject(accepted.dataschemaMismatch(contract.id()))
+                        : filter(accepted, condition);
+            }
+            if (need != null && unreadable == null) {
+                String detail = "%s has the condition %s, which %s.".formatted(contract.id(), condition, need);
+                unreadable = reject(new Violation(
+                        Reason.MISSING_DATA_FIELD, condition.place().substring(1), detail));
+            }
+        }
+        return unreadable;
+    }
+
+    /** The integer that the receipt stores. If a pattern has matched a number, it is that number. */
+    private long numberOf(AcceptedVersion accepted) {
+        JsonNode version = match.version();
+        return accepted.isPattern() && version.isNumber() && version.canConvertToLong()
+                ? version.longValue()
+                : accepted.version();
+    }
+
+    private Verdict rejectVersion() {
+        List<String> labels = versions.stream().map(AcceptedVersion::label).toList();
+        String accepted = "%s accepts only schema version%s %s."
+                .formatted(contract.id(), labels.size() == 1 ? "" : "s", String.join(", ", labels));
+        return reject(Reason.SCHEMA_VERSION_NOT_ACCEPTED, accepted + " " + explainVersion());
+    }
+
+    private String explainVersion() {
+        JsonNode version = match.version();
+        String shown = StringUtils.truncate(version.toString());
+        if (event.schemaVersion() == null) {
+            return version.isNumber() ? explainMissingVersion() : "The data has " + version.asString() + ".";
+        }
+        if (version.isString() && ValidEvent.isVersionNumber(version.asString())) {
+            return "This event's version is the string %1$s, not a number. To accept it, write name: %1$s in a contract file, or the pattern \"%2$s*\" in a listener's versions."
+                    .formatted(shown, version.asString());
+        }
+        return "To accept %s, add that version to its contract file, or a method for that version to its listener."
+                .formatted(shown);
+    }
+
+    private String explainMissingVersion() {
+        if (event.dataschema() == null) {
+            return "An event that names no version is version 1.";
+        }
+        return versions.stream().anyMatch(version -> version.declares(event.dataschema()))
+                ? "The event names no version, and several versions declare its dataschema."
+                : "The event names no version, and no version declares its dataschema.";
+    }
+
+    private Verdict reject(Reason reason, String detail) {
+        return reject(new Violation(reason, detail));
+    }
+
+    private Verdict reject(Violation violation) {
+        return new Verdict.Rejected(contract.id(), List.of(violation));
+    }
+
+    private Verdict filter(AcceptedVersion accepted, Condition unmet) {
+        return new Verdict.Accepted(
+                contract.id(),
+                numberOf(accepted),
+                contract.resultVersion(),
+                "{}",
+                null,
+                null,
+                null,
+                unmet.toString(),
+                null,
+                null);
+    }
+}

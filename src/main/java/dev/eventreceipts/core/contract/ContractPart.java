@@ -1,0 +1,132 @@
+package dev.eventreceipts.core.contract;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.eventreceipts.core.cloudevent.OwnEvents;
+import dev.eventreceipts.core.contract.AcceptedVersion.Adapter;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.IntNode;
+
+/**
+ * What a consumer accepts and reads for some event types and versions. One document of a contract file, or one method
+ * of a listener, declares a part.
+ *
+ * @param types the event types that it subscribes to; one that ends in {@code *} is a prefix
+ * @param when the conditions that an event must meet to be read and delivered; any other event is <em>filtered</em>: it
+ *     gets a receipt, but is not delivered
+ * @param accepts the schema versions that it lists; empty for version 1
+ * @param reads the fields that it reads, in the order of the projection
+ * @param binding builds the record of a listener; null for other consumers
+ * @param readsBody whether a listener reads the whole body, in addition to any fields that it declares
+ */
+public record ContractPart(
+        List<String> types,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Condition> when,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<AcceptedVersion> accepts,
+        List<Field> reads,
+        @JsonIgnore @Nullable Binding binding,
+        @JsonIgnore boolean readsBody) {
+
+    private static final Pattern TYPE_OR_PREFIX = Pattern.compile("[^*]*+\\*?");
+
+    /** @throws InvalidContractException if the part contradicts itself */
+    public ContractPart {
+        types = ContractChecks.copyOf("/types", types);
+        when = ContractChecks.copyOf("/when", when);
+        accepts = ContractChecks.copyOf("/accepts", accepts);
+        reads = ContractChecks.copyOf("/reads", reads);
+        ContractChecks.require(!types.isEmpty(), "/types", "must list at least one event type; \"*\" is any");
+        for (int i = 0; i < types.size(); i++) {
+            ContractChecks.name("/types/" + i, types.get(i));
+            ContractChecks.require(
+                    TYPE_OR_PREFIX.matcher(types.get(i)).matches(),
+                    "/types/" + i,
+                    "may have a * only at the end, as in com.github.*");
+        }
+        ContractChecks.distinct("/types", types, "", type -> type);
+        ContractChecks.distinct("/accepts", accepts, "/version", each -> each.hasNumber() ? each.version() : null);
+        ContractChecks.distinct("/accepts", accepts, "/name", AcceptedVersion::name);
+        ContractChecks.distinct("/reads", reads, "/field", Field::name);
+        for (int i = 0; i < accepts.size(); i++) {
+            List<Adapter> adapters = accepts.get(i).adapt();
+            for (int j = 0; j < adapters.size(); j++) {
+                checkAdapter("/accepts/" + i + "/adapt/" + j, accepts.get(i), adapters.get(j), reads);
+            }
+        }
+    }
+
+    private static void checkAdapter(String place, AcceptedVersion version, Adapter adapter, List<Field> reads) {
+        List<String> names = reads.stream().map(Field::name).toList();
+        ContractChecks.require(
+                names.contains(adapter.field()),
+                place + "/field",
+                "must be one of the fields that the consumer reads: " + String.join(", ", names));
+        Field field = reads.get(names.indexOf(adapter.field()));
+        ContractChecks.require(
+                adapter.multiply() == null || field.type().includes(IntNode.valueOf(1)),
+                place + "/multiply",
+                "needs a field of the type integer or number, but %s has the type %s"
+                        .formatted(field.name(), field.type()));
+        for (int i = 0; i < adapter.values().size(); i++) {
+            JsonNode to = adapter.values().get(i).to();
+            ContractChecks.require(
+                    field.allows(to, version.version()) && JsonValues.isStorable(to),
+                    place + "/values/" + i + "/to",
+                    "must be %s, not %s".formatted(field.expectation(version.version()), to));
+        }
+    }
+
+    /** The listed versions. A part that lists none accepts version 1. */
+    public List<AcceptedVersion> acceptedVersions() {
+        return accepts.isEmpty() ? List.of(AcceptedVersion.FIRST) : accepts;
+    }
+
+    /**
+     * Whether this part is for the type. The receiver's own types must be named explicitly: {@code *} does not include
+     * them.
+     */
+    public boolean subscribesTo(String type) {
+        for (String subscribed : types) {
+            boolean matches = subscribed.endsWith("*")
+                    ? type.regionMatches(0, subscribed, 0, subscribed.length() - 1)
+                    : subscribed.equals(type);
+            if (matches && OwnEvents.isOwnType(subscribed) == OwnEvents.isOwnType(type)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether this part reads a field of this name. */
+    public boolean readsField(String name) {
+        return reads.stream().anyMatch(field -> field.name().equals(name));
+    }
+
+    /** Whether this part looks at an event's data: for a field, a {@code when} condition or a JSON Schema. */
+    boolean readsData() {
+        return !reads.isEmpty()
+                || when.stream().anyMatch(Condition::readsData)
+                || accepts.stream().anyMatch(version -> version.schema() != null);
+    }
+
+    /**
+     * Whether the consumer may use any part of the data, because it reads the body itself or declares no fields. Equal
+     * values in the declared fields then do not prove that an event is a duplicate.
+     */
+    boolean readsWholeData() {
+        return readsBody || reads.isEmpty();
+    }
+
+    ContractPart withReadsBody() {
+        return new ContractPart(types, when, accepts, reads, binding, true);
+    }
+
+    /** Describes the events of this part for a message, such as {@code [com.acme.counted] in versions [1, 2]}. */
+    public String describeEvents() {
+        return types + " in versions "
+                + acceptedVersions().stream().map(AcceptedVersion::nameOrNumber).toList();
+    }
+}

@@ -1,0 +1,59 @@
+package dev.eventreceipts.core.contract;
+
+import dev.eventreceipts.core.cloudevent.AvroData;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.LongNode;
+import tools.jackson.databind.node.StringNode;
+
+/**
+ * The schema version that an event has for one consumer. Validation, sending and the console all use this rule, so that
+ * they agree.
+ *
+ * @param version an integer, or a name as a string, whether or not the consumer accepts it
+ * @param accepted null if the consumer does not accept the version
+ */
+record VersionMatch(JsonNode version, @Nullable AcceptedVersion accepted) {
+
+    /**
+     * Finds an event's version. An event that names none has the version that declares its {@code dataschema} or its
+     * Avro id, and otherwise version 1.
+     *
+     * @param versions all versions that the consumer accepts for the event's type
+     */
+    static VersionMatch find(ValidEvent event, List<AcceptedVersion> versions) {
+        if (event.schemaVersion() != null) {
+            return findByName(event.schemaVersion(), versions);
+        }
+        List<AcceptedVersion> declaring = versions.stream()
+                .filter(version -> version.declares(event.dataschema()))
+                .toList();
+        if (declaring.size() == 1) {
+            AcceptedVersion only = declaring.get(0);
+            return new VersionMatch(
+                    only.name() == null ? LongNode.valueOf(only.version()) : StringNode.valueOf(only.name()), only);
+        }
+        // If versions 2 and 3 share the event's dataschema, the event must not fall back to version 1.
+        return findByName(readAvroIdOrFirst(event, versions), declaring.isEmpty() ? versions : declaring);
+    }
+
+    /** An exact name or number takes precedence over a pattern. */
+    private static VersionMatch findByName(JsonNode version, List<AcceptedVersion> versions) {
+        AcceptedVersion accepted = versions.stream()
+                .filter(each -> each.isNamed(version))
+                .findFirst()
+                .or(() ->
+                        versions.stream().filter(each -> each.matches(version)).findFirst())
+                .orElse(null);
+        return new VersionMatch(version, accepted);
+    }
+
+    private static JsonNode readAvroIdOrFirst(ValidEvent event, List<AcceptedVersion> versions) {
+        boolean readsAvro = AvroData.isAvro(event.datacontenttype())
+                && versions.stream().anyMatch(version -> version.avroId() != null);
+        String avroId = readsAvro ? AvroData.label(AvroData.schemaId(event.data())) : null;
+        return avroId == null ? ValidEvent.FIRST_VERSION : StringNode.valueOf(avroId);
+    }
+}
