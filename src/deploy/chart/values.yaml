@@ -30,6 +30,7 @@ secret: ""
 settings: {}
 
 # The text of each contract and schema, by file name. A change needs no restart. Optional if settings use forward-to.
+# The files are flat, without subdirectories, so a JSON Schema must be a .json file.
 contracts: {}
 # Instead of contracts: the name of a ConfigMap that you have created.
 contractsConfigMap: ""

@@ -24,7 +24,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.avro.Conversions;
@@ -72,15 +71,12 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
      */
     private static final int MAX_DIGITS = 900;
 
-    /**
-     * @param files reads the text at a location
-     * @throws InvalidContractException if there is no such schema, or it cannot be used
-     */
+    /** @throws InvalidContractException if there is no such schema, or it cannot be used */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-    static AvroSchema load(JsonNode location, @JacksonInject("schemas") UnaryOperator<String> files) {
+    static AvroSchema load(JsonNode location, @JacksonInject("schemas") SchemaFiles files) {
         ContractChecks.require(ClassUtils.isPresent("org.apache.avro.Schema", null), "", "needs the dependency avro");
         List<String> texts = (location.isArray() ? location.valueStream() : Stream.of(location))
-                .map(path -> files.apply(path.asString("")))
+                .map(path -> files.text(path.asString("")))
                 .toList();
         ContractChecks.require(!texts.isEmpty(), "", "must name a file");
         // Names and defaults are not validated, as in Avro's own file reader, because neither affects decoding.

@@ -228,7 +228,7 @@ public record ConsumerContract(
         Map<String, String> texts = new TreeMap<>();
         for (AcceptedVersion version : acceptedVersions()) {
             if (version.schema() != null) {
-                texts.put(version.schema().location(), version.schema().text());
+                texts.putAll(version.schema().files());
             }
             AvroSchema avro = version.avro();
             for (int i = 0; avro != null && i < avro.texts().size(); i++) {

@@ -5,19 +5,18 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.core.cloudevent.Violation;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A JSON Schema (2020-12) for the data of a schema version: one document that refers only to itself, so that nothing is
- * fetched. {@code format} is an annotation, the specification's default (Validation section 7.2.1).
+ * A JSON Schema for the data of a schema version. It can refer only to {@link SchemaFiles}, so nothing is fetched.
  *
- * @param location as the contract names it: a path relative to the contracts
- * @param text the document as it was written
+ * @param location as the contract names it: a path relative to the contracts, with an optional fragment
+ * @param files the text of its file, and of each file that it refers to directly or indirectly, by their paths
  */
-public record JsonSchema(@JsonValue String location, String text, Validator schema) {
+public record JsonSchema(@JsonValue String location, Map<String, String> files, Validator schema) {
 
     /** Hides the classes of the optional dependency from Jackson, which inspects this record for every contract. */
     interface Validator {
@@ -25,16 +24,14 @@ public record JsonSchema(@JsonValue String location, String text, Validator sche
         List<Violation> violations(JsonNode data, String consumer, String version);
     }
 
-    /**
-     * @param files reads the text at a location
-     * @throws InvalidContractException if there is no such schema, or it cannot be used
-     */
+    /** @throws InvalidContractException if there is no such schema, or it cannot be used */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-    static JsonSchema load(String location, @JacksonInject("schemas") UnaryOperator<String> files) {
+    static JsonSchema load(String location, @JacksonInject("schemas") SchemaFiles files) {
         ContractChecks.require(
                 isValidatorPresent(), "", "needs the dependency com.networknt:json-schema-validator, version 3");
-        String text = files.apply(location);
-        return new JsonSchema(location, text, new NetworkntValidator(text));
+        var resolver = new SchemaResolver(files);
+        var validator = new NetworkntValidator(resolver.find(location), resolver);
+        return new JsonSchema(location, Map.copyOf(resolver.usedFiles()), validator);
     }
 
     /**
@@ -57,14 +54,14 @@ public record JsonSchema(@JsonValue String location, String text, Validator sche
         return schema.violations(data, consumer, version);
     }
 
-    /** Compares only the location and the text, because a {@link Validator} is equal only to itself. */
+    /** Compares only the location and the files, because a {@link Validator} is equal only to itself. */
     @Override
     public boolean equals(@Nullable Object other) {
-        return other instanceof JsonSchema that && location.equals(that.location) && text.equals(that.text);
+        return other instanceof JsonSchema that && location.equals(that.location) && files.equals(that.files);
     }
 
     @Override
     public int hashCode() {
-        return text.hashCode();
+        return files.hashCode();
     }
 }

@@ -184,8 +184,7 @@ public class ContractRegistry {
         var yaml = new ContractYaml("", text);
         Optional<ConsumerContract> active = current().find(yaml.id());
         Map<String, String> schemas = active.map(ConsumerContract::schemas).orElse(Map.of());
-        ConsumerContract contract =
-                yaml.read(name -> schemas.containsKey(name) ? schemas.get(name) : files.schema(name));
+        ConsumerContract contract = yaml.read(files.schemas().with(schemas));
 
         Set<String> targets = targets();
         Set<String> producers = new TreeSet<>();

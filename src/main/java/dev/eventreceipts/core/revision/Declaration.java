@@ -67,8 +67,11 @@ public record Declaration(ConsumerContract contract, String text, String origin,
     }
 
     private static String hash(ConsumerContract contract, String text) {
-        String all =
-                contract.toYaml() + text + String.join("", contract.schemas().values());
-        return Fingerprint.sha256(all.getBytes(StandardCharsets.UTF_8));
+        var all = new StringBuilder(contract.toYaml()).append(text);
+        // The paths count, because they decide which file a reference finds.
+        contract.schemas()
+                .forEach((path, schema) ->
+                        all.append('\0').append(path).append('\0').append(schema));
+        return Fingerprint.sha256(all.toString().getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -3,10 +3,9 @@ package dev.eventreceipts.core.revision;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.contract.InvalidContractException;
+import dev.eventreceipts.core.contract.SchemaFile;
+import dev.eventreceipts.core.contract.SchemaFiles;
 import dev.eventreceipts.core.producer.ProducerRegistry;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,54 +14,38 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
-/**
- * The contract files of a directory, and the schemas that they may name, as they were at one moment.
- *
- * @param texts by file; empty if a file cannot be read
- */
-record DirectoryContent(Path directory, Map<Path, Optional<String>> texts) {
+/** The contract files of a directory, and the schemas that they may name, as they were at one moment. */
+final class DirectoryContent {
 
-    /** Reads the contracts in a directory, and the schemas in it and one level below. */
-    static DirectoryContent read(Path directory) {
-        Map<Path, Optional<String>> texts = new TreeMap<>();
-        for (Path file : list(directory)) {
-            if (Files.isDirectory(file)) {
-                list(file).stream().filter(each -> !isContract(each)).forEach(each -> texts.put(each, readText(each)));
-            } else {
-                texts.put(file, readText(file));
+    private final Path directory;
+    private final Map<Path, Optional<String>> texts;
+    private final SchemaFiles schemas;
+
+    /** @param texts by file, in the order of their names; empty if a file cannot be read */
+    DirectoryContent(Path directory, Map<Path, Optional<String>> texts) {
+        this.directory = directory;
+        this.texts = texts;
+        Map<String, String> schemaTexts = new TreeMap<>();
+        texts.forEach((file, text) -> {
+            if (text.isPresent() && !isContract(file)) {
+                schemaTexts.put(directory.relativize(file).toString(), text.get());
             }
-        }
-        return new DirectoryContent(directory, texts);
+        });
+        this.schemas = SchemaFiles.of(schemaTexts);
     }
 
-    /**
-     * The directories, contracts and schemas in a directory; empty if it cannot be read. Hidden files are left out:
-     * those of editors, and those behind the links of a Kubernetes ConfigMap.
-     */
-    private static List<Path> list(Path directory) {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> !file.getFileName().toString().startsWith("."))
-                    .filter(file -> Files.isDirectory(file)
-                            || (file.toString().matches(".*\\.(ya?ml|json|avsc)") && Files.isRegularFile(file)))
-                    .toList();
-        } catch (IOException | UncheckedIOException e) {
-            return List.of();
-        }
+    /** YAML files in subdirectories are schemas. */
+    private boolean isContract(Path file) {
+        return directory.equals(file.getParent()) && file.toString().matches(".*\\.ya?ml");
     }
 
-    /** The text of a file; empty if it cannot be read. */
-    private static Optional<String> readText(Path file) {
-        try {
-            return Optional.of(Files.readString(file));
-        } catch (IOException e) {
-            return Optional.empty();
-        }
+    boolean hasContracts() {
+        return !contractFiles().isEmpty();
     }
 
-    private static boolean isContract(Path file) {
-        return file.toString().matches(".*\\.ya?ml");
+    boolean hasSameFiles(DirectoryContent other) {
+        return texts.equals(other.texts);
     }
 
     /**
@@ -93,27 +76,21 @@ record DirectoryContent(Path directory, Map<Path, Optional<String>> texts) {
      * @throws InvalidContractException if the contract is invalid, or names an unknown schema or producer
      */
     ConsumerContract parse(ContractYaml yaml, ProducerRegistry producers) {
-        ConsumerContract contract = yaml.read(this::schema);
+        ConsumerContract contract = yaml.read(schemas);
         yaml.requireProducers(contract, producers.names());
         return contract;
     }
 
     private List<Path> contractFiles() {
-        return texts.keySet().stream().filter(DirectoryContent::isContract).toList();
+        return texts.keySet().stream().filter(this::isContract).toList();
     }
 
     private String text(Path file) {
         return texts.getOrDefault(file, Optional.empty())
-                .orElseThrow(() -> new InvalidContractException(file.toString(), "must be readable text in UTF-8"));
+                .orElseThrow(() -> new InvalidContractException(file.toString(), SchemaFile.REQUIREMENTS));
     }
 
-    /**
-     * Returns the text of a schema. It finds only files in this directory, so that a contract that is submitted for a
-     * check cannot read other files.
-     */
-    String schema(String location) {
-        return texts.getOrDefault(directory.resolve(location).normalize(), Optional.empty())
-                .orElseThrow(() ->
-                        new InvalidContractException("", "must be the name of a .json or .avsc file in " + directory));
+    SchemaFiles schemas() {
+        return schemas;
     }
 }

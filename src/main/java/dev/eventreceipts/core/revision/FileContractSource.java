@@ -2,7 +2,7 @@ package dev.eventreceipts.core.revision;
 
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
-import dev.eventreceipts.core.contract.InvalidContractException;
+import dev.eventreceipts.core.contract.SchemaFiles;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
@@ -13,6 +13,7 @@ import java.nio.file.FileSystemNotFoundException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,10 +31,11 @@ class FileContractSource implements ContractSource {
 
     private final ProducerRegistry producers;
     private final Path directory;
+    private final DirectoryScanner scanner;
 
     /**
-     * The declarations that apply until the first file appears: the sample contract in the standalone program, and none
-     * in an application or with {@code forward-to}. Null if files are required.
+     * The declarations that apply until the first contract file appears: the sample contract in the standalone program,
+     * and none in an application or with {@code forward-to}. Null if files are required.
      */
     private volatile @Nullable List<Declaration> withoutFiles;
 
@@ -56,17 +58,18 @@ class FileContractSource implements ContractSource {
         this.directory = (location.startsWith("classpath:") ? findOnClassPath(location) : Path.of(location))
                 .toAbsolutePath()
                 .normalize();
-        this.lastSeen = DirectoryContent.read(directory);
+        this.scanner = new DirectoryScanner(directory, Clock.systemUTC());
+        this.lastSeen = scanner.scan();
         this.content = lastSeen;
         boolean isForwarding = !producers.forwardUrls().isEmpty();
-        if (isForwarding && content.texts().isEmpty() && (configured == null || Files.exists(directory))) {
+        if (isForwarding && !content.hasContracts() && (configured == null || Files.exists(directory))) {
             this.withoutFiles = List.of();
         } else if (configured == null && host.isStandalone() && !Files.exists(directory)) {
             String sample = new ClassPathResource(SAMPLE_FILE, FileContractSource.class)
                     .getContentAsString(StandardCharsets.UTF_8);
             ConsumerContract contract = content.parse(new ContractYaml("", sample), producers);
             this.withoutFiles = List.of(new Declaration(contract, sample, Declaration.SAMPLE));
-        } else if (configured == null && !host.isStandalone() && content.texts().isEmpty()) {
+        } else if (configured == null && !host.isStandalone() && !content.hasContracts()) {
             this.withoutFiles = List.of();
         }
     }
@@ -97,12 +100,14 @@ class FileContractSource implements ContractSource {
     @Override
     public synchronized boolean refresh() {
         DirectoryContent before = lastSeen;
-        lastSeen = DirectoryContent.read(directory);
-        if (!lastSeen.equals(before) || lastSeen.equals(content)) {
+        lastSeen = scanner.scan();
+        if (!lastSeen.hasSameFiles(before) || lastSeen.hasSameFiles(content)) {
             return false;
         }
         content = lastSeen;
-        withoutFiles = null;
+        if (content.hasContracts()) {
+            withoutFiles = null;
+        }
         return true;
     }
 
@@ -114,8 +119,7 @@ class FileContractSource implements ContractSource {
                 : directory.toString();
     }
 
-    /** @throws InvalidContractException if the directory has no such schema */
-    String schema(String location) {
-        return content.schema(location);
+    SchemaFiles schemas() {
+        return content.schemas();
     }
 }

@@ -62,7 +62,7 @@ public class ForwardContractSource implements ContractSource {
     private Declaration declare(String producer) {
         String origin = "event-receipts.producers." + producer + ".forward-to";
         String text = CONTRACT.formatted(idOf(producer), producer);
-        return new Declaration(new ContractYaml(origin, text).read(files::schema), text, origin);
+        return new Declaration(new ContractYaml(origin, text).read(files.schemas()), text, origin);
     }
 
     @Override

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param number from 1, for each consumer
  * @param at when it became active
  * @param text the contract in YAML; empty if the consumer ends here
- * @param schemas the contents of the schemas that it names
+ * @param schemas the text of each schema file that it needs, by its path
  * @param source where the contract is declared
  * @param undeclaredSince since when no running instance declares the consumer; absent while one does
  */

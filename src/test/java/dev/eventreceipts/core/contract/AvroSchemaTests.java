@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.UnaryOperator;
 import org.apache.avro.Conversions;
 import org.apache.avro.Schema;
 import org.apache.avro.generic.GenericData;
@@ -218,7 +217,7 @@ class AvroSchemaTests {
                   {"name": "euro-cents", "type": "int", "default": null}]}""", "order.avsc", """
                 {"type": "record", "name": "Order", "namespace": "my-shop.1", "fields": [
                   {"name": "total", "type": "my-shop.Money", "default": "none"}]}""");
-        UnaryOperator<String> texts = name -> files.getOrDefault(name, "");
+        SchemaFiles texts = name -> files.getOrDefault(name, "");
         ConsumerContract contract = new ContractYaml("", """
                 id: orders@1
                 types: [paid]
@@ -229,7 +228,7 @@ class AvroSchemaTests {
         assertThat(Objects.requireNonNull(contract.acceptedVersions().get(0).avro()).read(new byte[] {14}, 0))
                 .hasToString("{\"total\":{\"euro-cents\":7}}");
         assertThat(new ContractYaml("", contract.toYaml()).read(texts)).isEqualTo(contract);
-        assertThatThrownBy(() -> schema(texts.apply("order.avsc"))).hasMessageContaining("my-shop.Money");
+        assertThatThrownBy(() -> schema(texts.text("order.avsc"))).hasMessageContaining("my-shop.Money");
         assertThatThrownBy(() -> schema("\"Money\"")).isInstanceOf(InvalidContractException.class);
     }
 }

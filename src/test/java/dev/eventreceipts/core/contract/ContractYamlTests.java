@@ -277,7 +277,9 @@ class ContractYamlTests {
 
     @Test
     void editorSchemaHasTheKeysOfTheFormat() {
-        List<String> keys = JsonValues.parse(EDITOR_SCHEMA.text()).findValues("properties").stream()
+        List<String> keys = JsonValues.parse(resource("/dev/eventreceipts/core/contract/contract.schema.json"))
+                .findValues("properties")
+                .stream()
                 .flatMap(properties -> properties.propertyNames().stream())
                 .toList();
 

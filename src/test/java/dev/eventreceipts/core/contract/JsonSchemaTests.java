@@ -101,32 +101,33 @@ class JsonSchemaTests {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            {"$ref":"https://example.test/other"}                 | cannot be used:
-            {"properties":{"a":{"$ref":"other.json#/a"}}}         | cannot be used:
-            {"$ref":"file:///etc/passwd"}                         | cannot be used:
-            {"$id":"http://127.0.0.1:1/a","$ref":"b"}             | cannot be used:
-            {"$ref":"#/$defs/none"}                               | cannot be used:
-            {"$schema":"http://example.test/mine"}                | cannot be used:
-            {"type":"text"}                                       | is not a JSON Schema:
-            []                                                    | is not a JSON Schema:
-            {"pattern":"("}                                       | cannot be used:
-            {"pattern":"(?=a)"}                                   | cannot be used:
-            {"a":                                                 | cannot be used:
-            {"a":1,"a":2}                                         | cannot be used:
+            {"$ref":"https://example.test/other"}         | #/$ref: no file has the relative path or the $id https://example.test/other. Nothing is fetched
+            {"properties":{"a":{"$ref":"other.json#/a"}}} | #/properties/a/$ref: no file has
+            {"$ref":"file:///etc/passwd"}                 | #/$ref: no file has
+            {"$dynamicRef":"file:///etc/passwd"}          | #/$dynamicRef: no file has
+            {"$ref":"classpath:draft-07/schema"}          | #/$ref: no file has
+            {"$id":"http://127.0.0.1:1/a","$ref":"b"}     | #/$ref: no file has
+            {"$ref":"#/$defs/none"}                       | #/$ref: order.json has nothing at #/$defs/none
+            {"$schema":"http://example.test/mine"}        | : $schema is http://example.test/mine. Name draft 4
+            {"type":"text"}                               | #/type: this is not valid in draft 2020-12
+            []                                            | : this is not valid in draft 2020-12
+            ``                                            | : the file is empty
+            {"not":{"pattern":"("}}                       | #/not/pattern: the regular expression cannot be compiled
+            {"patternProperties":{"(":{}}}                | #/patternProperties/(: the regular expression
+            {"a":                                         | , line 1, column 6: Unexpected end-of-input
+            {"a":1,"a":2}                                 | , line 1, column 11: Duplicate
+            {} {}                                         | , line 1, column 4: Trailing token. Correct the JSON
             """)
     void unusableSchemaIsRejected(String schema, String problem) {
         assertThatExceptionOfType(InvalidContractException.class)
                 .isThrownBy(() -> schema(schema))
-                .satisfies(e -> assertThat(e.problem).startsWith(problem).doesNotContain("\n"));
+                .satisfies(e -> assertThat(e.problem)
+                        .startsWith("cannot be used: order.json" + problem)
+                        .doesNotContain("\n", "Exception"));
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "{\"$ref\":\"#\"}",
-                "{\"if\":{\"required\":[\"a\"]},\"then\":{\"$ref\":\"#\"}}",
-                "{\"$dynamicRef\":\"file:///etc/passwd\"}"
-            })
+    @ValueSource(strings = {"{\"$ref\":\"#\"}", "{\"if\":{\"required\":[\"a\"]},\"then\":{\"$ref\":\"#\"}}"})
     void referenceThatCannotBeFollowedIsAViolation(String schema) {
         assertThat(violations(schema, "{\"a\":1}"))
                 .extracting(Violation::detail)
@@ -167,11 +168,112 @@ class JsonSchemaTests {
                         "The data violates uniqueItems in the schema of orders@1 for version 1 (#/uniqueItems).");
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "http://json-schema.org/draft-04/schema#",
+                "https://json-schema.org/draft-06/schema",
+                "http://json-schema.org/draft-07/schema",
+                "https://json-schema.org/draft/2019-09/schema",
+                "http://json-schema.org/draft/2020-12/schema#",
+                "http://json-schema.org/schema#"
+            })
+    void eachDraftComparesByValueAndChecksFormats(String draft) {
+        String schema = """
+                {"$schema": "%s", "x-unknown": 1, "examples": {}, "required": [], "properties": {
+                  "a": {"uniqueItems": true}, "b": {"enum": [[1]]}, "c": {"format": "date-time"}}}""".formatted(draft);
+
+        assertThat(violations(schema, "{\"a\":[[1],[1.0]],\"b\":[1.0],\"c\":\"yesterday\"}"))
+                .extracting(Violation::location)
+                .containsExactly("/a", "/c");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"made-up, a", "phone, a", "duration, PT1.5S", "regex, ((a{1000}){1000}){1000}"})
+    void validValuesAndUnknownFormatsPass(String format, String value) {
+        assertThat(violations("{\"format\":\"%s\"}".formatted(format), '"' + value + '"'))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"email, @", "idn-email, a.", "hostname, a.", "regex, a", "json-pointer, /a", "uri-template, a"})
+    void hostileValueOfAFormatIsRejected(String format, String piece) {
+        assertThat(violations("{\"format\":\"%s\"}".formatted(format), '"' + piece.repeat(500_000) + "\\n~\""))
+                .singleElement()
+                .satisfies(violation -> assertThat(violation.detail()).contains("format"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"additionalProperties", "unevaluatedProperties", "propertyNames"})
+    void forbiddenMemberIsNamed(String keyword) {
+        assertThat(violations("{\"items\":{\"%s\":false}}".formatted(keyword), "[{\"a/b\":1}]"))
+                .extracting(Violation::location)
+                .containsExactly("/0/a~1b");
+    }
+
+    /** The texts are the content of JSON strings. An empty look-ahead sends a pattern to Java's engine. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ^(?!0)\\d+$                  | 10        | 01
+            ^a$                          | a         | a\\n
+            ^[\\u0061-\\u{63}]$          | b         | d
+            ^\\ud83d\\ude00$             | 😀        | a
+            ^\\s[\\s]$                   | \\u00a0\\t | ab
+            ^[^]$                        | \\n       | ab
+            ^[[a&&b]+$                   | [&        | c
+            ^[\\w-.]+$                   | a-.       | +
+            ^{a}\\/$                     | {a}/      | a
+            ^(?<the_a>.)\\k<the_a>$      | aa        | ab
+            ^\\p{Script=Greek}\\p{Number} | α1        | a1
+            """)
+    void bothEnginesReadPatternsAsJavaScriptDoes(String pattern, String matching, String other) {
+        for (String prefix : List.of("", "(?=)")) {
+            String schema = "{\"items\":{\"pattern\":%s}}".formatted(StringNode.valueOf(prefix + pattern));
+
+            assertThat(violations(schema, "[\"%s\",\"%s\"]".formatted(matching, other)))
+                    .extracting(Violation::location)
+                    .containsExactly("/1");
+        }
+    }
+
+    /** The first pattern backtracks endlessly, and the second overflows the stack. */
+    @ParameterizedTest
+    @ValueSource(strings = {"(?=a)(.*a){20}b", "^(?=a)(a|bc)*d"})
+    void patternThatCannotFinishRejectsTheEventEvenUnderNot(String pattern) {
+        for (String schema :
+                List.of("%s", "{\"not\":%s}", "{\"if\":%s}", "{\"anyOf\":[%s,true]}", "{\"oneOf\":[%s,true]}")) {
+            assertTooMuchWork(schema.formatted("{\"pattern\":\"" + pattern + "\"}"), '"' + "a".repeat(200_000) + '"');
+        }
+    }
+
+    @Test
+    void limitOfPatternsAppliesToTheWholeEvent() {
+        String schema = "{\"items\":{\"not\":{\"pattern\":\"(?=a)a*b\"}}}";
+        String item = '"' + "a".repeat(1_000) + '"';
+
+        assertTooMuchWork(schema, "[" + (item + ",").repeat(50) + item + "]");
+        assertThat(violations(schema, "[" + item + "]")).isEmpty();
+    }
+
+    @Test
+    void recursiveAlternativesCannotTakeExponentialTime() {
+        String schema = """
+                {"type": "array", "oneOf": [{"items": {"$ref": "#"}}, {"items": {"$ref": "#"}, "minItems": 2}]}""";
+
+        assertTooMuchWork(schema, "[".repeat(60) + "1" + "]".repeat(60));
+    }
+
+    private static void assertTooMuchWork(String schema, String data) {
+        assertThat(violations(schema, data))
+                .singleElement()
+                .satisfies(violation -> assertThat(violation.detail()).startsWith("The data needs too much work"));
+    }
+
     private static List<Violation> violations(String schema, String data) {
         return schema(schema).violations(JsonValues.parse(data), "orders@1", "1");
     }
 
     private static JsonSchema schema(String text) {
-        return JsonSchema.load("", location -> text);
+        return JsonSchema.load("order.json", location -> text);
     }
 }

@@ -216,17 +216,32 @@ class FileContractSourceTests {
         write("order.json", "{\"type\":");
         reload(contracts, 2);
         assertThat(contracts.problem())
-                .hasValueSatisfying(problem -> assertThat(problem)
-                        .startsWith(directory.resolve("orders.yaml")
-                                + ", line 4, column 34: schema cannot be used: Unexpected end-of-input"));
+                .hasValueSatisfying(
+                        problem -> assertThat(problem)
+                                .startsWith(
+                                        directory.resolve("orders.yaml")
+                                                + ", line 4, column 34: schema cannot be used: order.json, line 1, column 9: Unexpected end-of-input"));
         write("order.json", "{\"type\":\"array\"}");
         reload(contracts, 2);
         assertThat(schemaText(contracts)).isEqualTo("{\"type\":\"array\"}");
     }
 
+    @Test
+    void brokenSchemaThatNobodyUsesChangesNothing() throws IOException {
+        write("order.json", "{\"$ref\":\"urn:line\"}");
+        write("line.json", "{\"$id\":\"urn:line\"}");
+        write("orders.yaml", ORDERS.replace("version: 1 }", "version: 1, schema: order.json }"));
+        List<Declaration> before = files().declarations();
+
+        write("broken.json", "{");
+        Files.write(directory.resolve("binary.json"), new byte[] {-1});
+
+        assertThat(files().declarations()).isEqualTo(before);
+    }
+
     private static @Nullable String schemaText(LocalContractRegistry contracts) {
         JsonSchema schema = contracts.current().all().get(0).acceptedVersions().get(0).schema();
-        return schema == null ? null : schema.text();
+        return schema == null ? null : schema.files().get("order.json");
     }
 
     /** Whoever sends a contract to be checked may not read every file of this machine. */
@@ -242,7 +257,8 @@ class FileContractSourceTests {
         for (Object other : List.of(elsewhere, directory.relativize(elsewhere), "none.json", "orders.yaml/..")) {
             assertThatExceptionOfType(InvalidContractException.class)
                     .isThrownBy(() -> parse(files, candidate.formatted(other)))
-                    .withMessage("line 4, column 34: schema must be the name of a .json or .avsc file in " + directory);
+                    .withMessageStartingWith(
+                            "line 4, column 34: schema must be the relative path of a file in the directory");
         }
     }
 
@@ -303,7 +319,7 @@ class FileContractSourceTests {
     }
 
     private static ConsumerContract parse(FileContractSource files, String yaml) {
-        return new ContractYaml("", yaml).read(files::schema);
+        return new ContractYaml("", yaml).read(files.schemas());
     }
 
     private LocalContractRegistry start() throws IOException {

@@ -238,6 +238,25 @@ class SharedContractsIntegrationTests {
     }
 
     @Test
+    void rejectedEventIsReplayedOnAnotherInstanceAfterAReferencedSchemaHasChanged() throws IOException {
+        Path schemas = Files.createDirectories(Path.of(one.files.path(), "schemas", "shop"));
+        Files.writeString(schemas.resolve("api.yaml"), "Order: { properties: { status: { $ref: 'urn:status' } } }");
+        Files.writeString(schemas.resolve("status.yaml"), "{ $id: 'urn:status', enum: [sent] }");
+        one.declare("linked", contract("linked", 1).replace("1 }", "1, schema: 'schemas/shop/api.yaml#/Order' }"));
+        Response rejected = two.deliver("linked", 1);
+        assertThat(rejected.reason()).isEqualTo("data-violates-schema");
+
+        Files.writeString(schemas.resolve("status.yaml"), "{ $id: 'urn:status', enum: [sent, paid] }");
+        ContractDirectory.reload(one.running.bean(ContractRegistry.class));
+        Response replayed = two.client.post(
+                rejected.at("/rejection") + "/replay", Map.of("Content-Type", "application/json"), "{}");
+
+        assertThat(replayed.at("/state")).isEqualTo("effect-recorded");
+        assertThat(two.client.get("/consumers/linked/revisions").body().path("items"))
+                .hasSize(2);
+    }
+
+    @Test
     void instanceWithoutTheFileValidatesAgainstItsSchema() throws IOException {
         Path schema = Path.of(one.files.path(), "status.json");
         Files.writeString(schema, "{\"properties\": {\"status\": {\"const\": \"sent\"}}}");

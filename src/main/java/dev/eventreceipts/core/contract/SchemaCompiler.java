@@ -1,0 +1,195 @@
+package dev.eventreceipts.core.contract;
+
+import com.networknt.schema.AbsoluteIri;
+import com.networknt.schema.Error;
+import com.networknt.schema.ExecutionContext;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaContext;
+import com.networknt.schema.SchemaException;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SchemaRegistryConfig;
+import com.networknt.schema.dialect.Dialect;
+import com.networknt.schema.keyword.AbstractKeyword;
+import com.networknt.schema.keyword.AbstractKeywordValidator;
+import com.networknt.schema.keyword.KeywordType;
+import com.networknt.schema.keyword.KeywordValidator;
+import com.networknt.schema.path.NodePath;
+import dev.eventreceipts.core.contract.SchemaFile.Part;
+import dev.eventreceipts.core.contract.SchemaFile.Reference;
+import java.util.ArrayDeque;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * Compiles a schema and everything that it refers to. The library's own references are replaced, because they read from
+ * the class path, cannot find a file by its path below an {@code $id}, and may fail only when an event arrives.
+ */
+final class SchemaCompiler {
+
+    /** Following a reference has a cost, because recursive alternatives double the work at each level of the data. */
+    private static final int STEPS_PER_REFERENCE = 10;
+
+    private record Target(Part part, SchemaDraft draft) {}
+
+    private final Map<SchemaDraft, Dialect> dialects = new EnumMap<>(SchemaDraft.class);
+    private final Map<String, SchemaFile> files = new HashMap<>();
+    private final Map<Target, Schema> compiled = new HashMap<>();
+    private final Map<Part, Schema> dynamicAnchors = new HashMap<>();
+    private final Queue<ReferenceValidator> unlinked = new ArrayDeque<>();
+
+    private final SchemaRegistry registry = SchemaRegistry.builder()
+            .dialectRegistry((id, unused) -> dialect(SchemaDraft.find(id).orElse(SchemaDraft.DRAFT_2020)))
+            .schemaLoader(loader -> loader.allow(address -> false))
+            .schemaRegistryConfig(SchemaRegistryConfig.builder()
+                    .regularExpressionFactory(SchemaPattern::compile)
+                    .formatAssertionsEnabled(true)
+                    .strict("duration", false) // ISO 8601 allows PT1.5S, which Pydantic and Zod use
+                    .losslessNarrowing(true) // 1.0 is an integer
+                    .build())
+            .build();
+
+    private SchemaCompiler() {}
+
+    /** @throws InvalidContractException if the schema, or one that it refers to, cannot be used */
+    static Schema compile(Part root, SchemaResolver resolver) {
+        JsonNode node = root.node();
+        if (root.file().isApiDescription()
+                && node.valueStream().anyMatch(JsonNode::isObject)
+                && Stream.of(KeywordType.values())
+                        .noneMatch(keyword -> keyword != KeywordType.ID && node.has(keyword.getValue()))) {
+            throw root.invalid("this part of an API description is not a schema, and would accept any data. Select a"
+                    + " schema, such as #/components/schemas/Order or #/components/messages/OrderPaid/payload");
+        }
+        var compiler = new SchemaCompiler();
+        Schema schema = compiler.compilePart(root, SchemaDraft.DRAFT_2020);
+        while (!compiler.unlinked.isEmpty()) {
+            compiler.unlinked.remove().link(resolver);
+        }
+        return schema;
+    }
+
+    /** @param inherited the draft of the referring schema, which applies if the file declares none */
+    private Schema compilePart(Part part, SchemaDraft inherited) {
+        SchemaDraft draft = part.dialect().isEmpty()
+                ? inherited
+                : SchemaDraft.find(part.dialect())
+                        .orElseThrow(() -> part.invalid("$schema is " + part.dialect() + ". Name draft 4, 6, 7, 2019-09"
+                                + " or 2020-12 instead, such as https://json-schema.org/draft/2020-12/schema"));
+        if (files.put(part.file().path(), part.file()) == null) {
+            part.file().dynamicAnchors().forEach(anchor -> dynamicAnchors.put(anchor, compilePart(anchor, draft)));
+        }
+        return compiled.computeIfAbsent(new Target(part, draft), target -> {
+            try {
+                SchemaSyntax.check(part, draft);
+                return registry.create(
+                        new SchemaContext(dialect(draft), registry), locationOf(part), part.node(), null);
+            } catch (SchemaException | StackOverflowError e) {
+                throw part.invalid("the schema is nested too deeply, or has a value that is out of range. Simplify it");
+            }
+        });
+    }
+
+    private Dialect dialect(SchemaDraft draft) {
+        return dialects.computeIfAbsent(
+                draft,
+                key -> SchemaDialects.create(
+                        draft,
+                        Stream.of("$ref", "$dynamicRef", "$recursiveRef")
+                                .map(name -> new ReferenceKeyword(name, draft))
+                                .toList()));
+    }
+
+    private static SchemaLocation locationOf(Part part) {
+        var location = new SchemaLocation(AbsoluteIri.of(part.file().path()));
+        for (JsonPointer rest = JsonPointer.compile(part.pointer()); !rest.matches(); rest = rest.tail()) {
+            location = location.append(rest.getMatchingProperty());
+        }
+        return location;
+    }
+
+    private Part partOf(Schema schema) {
+        SchemaFile file = files.get(schema.getSchemaLocation().getAbsoluteIri().toString());
+        return Objects.requireNonNull(file).partOf(schema.getSchemaNode());
+    }
+
+    private final class ReferenceKeyword extends AbstractKeyword {
+
+        private final SchemaDraft draft;
+
+        ReferenceKeyword(String name, SchemaDraft draft) {
+            super(name);
+            this.draft = draft;
+        }
+
+        @Override
+        public KeywordValidator newValidator(
+                SchemaLocation location, JsonNode declared, Schema parent, SchemaContext context) {
+            var validator = new ReferenceValidator(
+                    this, declared, location, partOf(parent).child(getValue()));
+            unlinked.add(validator);
+            return validator;
+        }
+    }
+
+    private final class ReferenceValidator extends AbstractKeywordValidator {
+
+        private final Part place;
+        private final SchemaDraft draft;
+        private final Reference reference;
+
+        private @Nullable Schema target;
+        private boolean isDynamic;
+
+        ReferenceValidator(ReferenceKeyword keyword, JsonNode declared, SchemaLocation location, Part place) {
+            super(keyword, declared, location);
+            this.place = place;
+            this.draft = keyword.draft;
+            this.reference = Reference.parse(declared.asString(""));
+        }
+
+        void link(SchemaResolver resolver) {
+            if (!place.node().isString()) {
+                throw place.invalid("a reference must be text. In YAML, put it in quotes, because # starts a comment");
+            }
+            Part part = resolver.resolve(place, reference);
+            target = compilePart(part, draft);
+            isDynamic = !getKeyword().equals("$ref") && part.equals(findDynamicAnchor(part));
+        }
+
+        @Override
+        public void validate(ExecutionContext execution, JsonNode value, JsonNode root, NodePath path) {
+            ValidationBudget.spend(STEPS_PER_REFERENCE);
+            int limit = execution.getErrors().size() + NetworkntValidator.MAX_VIOLATIONS;
+            Objects.requireNonNull(isDynamic ? findOutermost(execution) : target)
+                    .validate(execution, value, root, path);
+            List<Error> errors = execution.getErrors();
+            if (errors.size() > limit) { // They would never be reported, but could fill the memory.
+                errors.subList(limit, errors.size()).clear();
+            }
+        }
+
+        /** Finds the first resource on the way here that has the dynamic anchor (Core 2020-12, section 8.2.3.2). */
+        private @Nullable Schema findOutermost(ExecutionContext execution) {
+            for (Schema entered : execution.getEvaluationSchema()) {
+                Part anchor = findDynamicAnchor(partOf(entered));
+                if (anchor != null) {
+                    return dynamicAnchors.get(anchor);
+                }
+            }
+            return target;
+        }
+
+        private @Nullable Part findDynamicAnchor(Part from) {
+            return from.file().findDynamicAnchor(from, reference.fragment());
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package dev.eventreceipts.core.contract;
+
+import com.networknt.schema.ExecutionContext;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaContext;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.dialect.Dialect;
+import com.networknt.schema.dialect.Dialects;
+import com.networknt.schema.format.Format;
+import com.networknt.schema.keyword.AbstractKeyword;
+import com.networknt.schema.keyword.AbstractKeywordValidator;
+import com.networknt.schema.keyword.AnnotationKeyword;
+import com.networknt.schema.keyword.Keyword;
+import com.networknt.schema.keyword.KeywordType;
+import com.networknt.schema.keyword.KeywordValidator;
+import com.networknt.schema.path.NodePath;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+
+/** Configures the library's keywords and formats for each draft, with the same protection against hostile data. */
+final class SchemaDialects {
+
+    /** The standard formats whose values are short. Some of their checks take more than linear time. */
+    private static final Set<String> SHORT_FORMATS = Set.of(
+            "date",
+            "time",
+            "date-time",
+            "duration",
+            "email",
+            "idn-email",
+            "hostname",
+            "idn-hostname",
+            "ipv4",
+            "ipv6",
+            "uuid");
+
+    /** The length of the longest e-mail address. */
+    private static final int MAX_SHORT_LENGTH = 320;
+
+    private static final Set<String> LONG_FORMATS = Set.of(
+            "uri",
+            "uri-reference",
+            "iri",
+            "iri-reference",
+            "uri-template",
+            "json-pointer",
+            "relative-json-pointer",
+            "regex");
+
+    /** A definition is compiled only if it is referred to, and encoded content is never decoded. */
+    private static final List<String> NOT_VALIDATING =
+            List.of("definitions", "$defs", "contentEncoding", "contentMediaType");
+
+    private SchemaDialects() {}
+
+    static Dialect standard(SchemaDraft draft) {
+        return switch (draft) {
+            case DRAFT_4, OPENAPI_3_0 -> Dialects.getDraft4();
+            case DRAFT_6 -> Dialects.getDraft6();
+            case DRAFT_7 -> Dialects.getDraft7();
+            case DRAFT_2019 -> Dialects.getDraft201909();
+            case DRAFT_2020 -> Dialects.getDraft202012();
+        };
+    }
+
+    /** @param references replace the library's keywords of the same names, if the draft has them */
+    static Dialect create(SchemaDraft draft, List<? extends Keyword> references) {
+        Dialect standard = standard(draft);
+        return Dialect.builder(draft.name(), standard)
+                .idKeyword("(none)") // SchemaFile reads the identifiers, so that each location stays a place in a file.
+                .unknownKeywordFactory((name, context) -> new AnnotationKeyword(name))
+                .keywords(NOT_VALIDATING.stream().map(AnnotationKeyword::new).toList())
+                .keywords(List.of(EqualityKeyword.CONST, EqualityKeyword.ENUM, EqualityKeyword.UNIQUE_ITEMS))
+                .keyword(KeywordType.DEPENDENCIES) // A file without $schema may have been written for draft 7.
+                .keywords(references.stream()
+                        .filter(keyword -> standard.getKeywords().containsKey(keyword.getValue()))
+                        .toList())
+                .keywords(keywords -> {
+                    if (draft == SchemaDraft.OPENAPI_3_0) {
+                        List.of("type", "enum", "allOf", "anyOf", "oneOf")
+                                .forEach(name -> keywords.computeIfPresent(name, (key, keyword) -> orNull(keyword)));
+                    }
+                })
+                .formats(SchemaDialects::limitFormats)
+                .build();
+    }
+
+    /** The library also knows formats such as {@code phone}, which no supported draft defines. */
+    private static void limitFormats(Map<String, Format> formats) {
+        formats.keySet().removeIf(name -> !SHORT_FORMATS.contains(name) && !LONG_FORMATS.contains(name));
+        formats.replaceAll((name, format) -> new LimitedFormat(format));
+    }
+
+    /** Lets null pass a keyword that has {@code nullable: true} beside it. */
+    private static Keyword orNull(Keyword keyword) {
+        return new AbstractKeyword(keyword.getValue()) {
+            @Override
+            public KeywordValidator newValidator(
+                    SchemaLocation location, JsonNode declared, Schema parent, SchemaContext context) throws Exception {
+                KeywordValidator validator = keyword.newValidator(location, declared, parent, context);
+                if (!parent.getSchemaNode().path("nullable").asBoolean(false)) {
+                    return validator;
+                }
+                return new AbstractKeywordValidator(this, declared, location) {
+                    @Override
+                    public void validate(ExecutionContext execution, JsonNode value, JsonNode root, NodePath path) {
+                        if (!value.isNull()) {
+                            validator.validate(execution, value, root, path);
+                        }
+                    }
+                };
+            }
+        };
+    }
+
+    private record LimitedFormat(Format format) implements Format {
+
+        @Override
+        public String getName() {
+            return format.getName();
+        }
+
+        @Override
+        public boolean matches(ExecutionContext execution, SchemaContext context, String value) {
+            try {
+                if (getName().equals("regex")) { // Compiling takes quadratic time at worst.
+                    ValidationBudget.spend((long) value.length() * value.length());
+                    return SchemaPattern.isValid(value);
+                }
+                return (value.length() <= MAX_SHORT_LENGTH || LONG_FORMATS.contains(getName()))
+                        && format.matches(execution, context, value);
+            } catch (StackOverflowError e) {
+                throw new ValidationBudget.ExceededException();
+            }
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package dev.eventreceipts.core.contract;
+
+import dev.eventreceipts.core.cloudevent.StrictJson;
+import java.math.BigDecimal;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Parses a schema's file. YAML is not left to Jackson, which reads an alias such as {@code *money} as a string. */
+final class SchemaParser {
+
+    private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
+
+    private static final ObjectReader READER =
+            StrictJson.mapper(StreamReadConstraints.defaults()).reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+    private static final int MAX_DEPTH = 200;
+
+    /** How many more values may be created. Without this limit, ten lines of aliases could make a billion. */
+    private int budget;
+
+    private SchemaParser(int budget) {
+        this.budget = budget;
+    }
+
+    /** @throws InvalidContractException if the text is not what the path's extension says */
+    static JsonNode parse(String path, String text) {
+        JsonNode root = path.endsWith(".yaml") || path.endsWith(".yml") ? parseYaml(path, text) : parseJson(path, text);
+        if (root.isMissingNode()) {
+            throw SchemaFile.unusable(path, "the file is empty. Write a schema into it");
+        }
+        return root;
+    }
+
+    private static JsonNode parseJson(String path, String text) {
+        try {
+            return READER.readTree(text);
+        } catch (JacksonException e) {
+            TokenStreamLocation at = e.getLocation();
+            // Jackson names its own classes and settings in parentheses.
+            String problem = e.getOriginalMessage().replaceAll(" \\([^(]*(`|Feature).*", "");
+            throw SchemaFile.unusable(
+                    at == null ? path : place(path, at.getLineNr(), at.getColumnNr()), problem + ". Correct the JSON");
+        } catch (NumberFormatException e) {
+            throw SchemaFile.unusable(path, "a number is out of range. Correct the JSON");
+        }
+    }
+
+    private static JsonNode parseYaml(String path, String text) {
+        LoadSettings settings = LoadSettings.builder()
+                .setSchema(new CoreSchema())
+                .setCodePointLimit(SchemaFile.MAX_BYTES)
+                .setMaxAliasesForCollections(Integer.MAX_VALUE)
+                .build();
+        try {
+            return new Compose(settings)
+                    .composeString(text)
+                    .map(node -> new SchemaParser(100_000 + text.length()).toJson(node, 0))
+                    .orElse(JSON.missingNode());
+        } catch (MarkedYamlEngineException e) {
+            String place = e.getProblemMark()
+                    .map(mark -> place(path, mark.getLine() + 1, mark.getColumn() + 1))
+                    .orElse(path);
+            throw SchemaFile.unusable(place, e.getProblem() + ". Correct the YAML");
+        } catch (YamlEngineException e) {
+            throw SchemaFile.unusable(path, e.getMessage() + ". Correct the YAML");
+        } catch (RuntimeException | StackOverflowError e) { // A file that nobody uses must not stop the others.
+            throw SchemaFile.unusable(path, "the YAML cannot be read. Convert the file to JSON");
+        }
+    }
+
+    private static String place(String path, int line, int column) {
+        return "%s, line %s, column %s".formatted(path, line, column);
+    }
+
+    private JsonNode toJson(Node node, int depth) {
+        if (--budget < 0 || depth > MAX_DEPTH) {
+            throw new YamlEngineException("aliases repeat too much or contain themselves, which only $ref may do");
+        }
+        if (node instanceof SequenceNode sequence) {
+            ArrayNode array = JSON.arrayNode();
+            sequence.getValue().forEach(item -> array.add(toJson(item, depth + 1)));
+            return array;
+        } else if (node instanceof MappingNode mapping) {
+            ObjectNode object = JSON.objectNode();
+            for (NodeTuple member : mapping.getValue()) {
+                if (!(member.getKeyNode() instanceof ScalarNode key) || object.has(key.getValue())) {
+                    int line = member.getKeyNode().getStartMark().orElseThrow().getLine() + 1;
+                    throw new YamlEngineException("the key in line " + line + " is repeated, or is not text");
+                }
+                object.set(key.getValue(), toJson(member.getValueNode(), depth + 1));
+            }
+            return object;
+        }
+        return toJson(((ScalarNode) node).getValue(), node.getTag());
+    }
+
+    private static JsonNode toJson(String value, Tag tag) {
+        if (tag.equals(Tag.NULL)) {
+            return JSON.nullNode();
+        } else if (tag.equals(Tag.BOOL)) {
+            return JSON.booleanNode(Boolean.parseBoolean(value));
+        }
+        try {
+            boolean isNumber = tag.equals(Tag.INT) || tag.equals(Tag.FLOAT);
+            return isNumber ? JsonValues.parse(new BigDecimal(value).toString()) : JSON.stringNode(value);
+        } catch (NumberFormatException e) { // JSON has no numbers such as .inf or 0xFF.
+            return JSON.stringNode(value);
+        }
+    }
+}

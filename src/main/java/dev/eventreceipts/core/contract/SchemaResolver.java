@@ -1,0 +1,138 @@
+package dev.eventreceipts.core.contract;
+
+import dev.eventreceipts.core.contract.SchemaFile.Part;
+import dev.eventreceipts.core.contract.SchemaFile.Reference;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.util.StringUtils;
+
+/**
+ * Finds the targets of one schema's references, and remembers the files that contain them. Those files alone lead to
+ * the same targets, so a revision needs to store no others.
+ */
+final class SchemaResolver {
+
+    /** The standard metaschemas. The group is their path in the jar of json-schema-validator. */
+    private static final Pattern METASCHEMA = Pattern.compile(
+            "https?://json-schema\\.org/(draft-0[467]/schema|draft/(?:2019-09|2020-12)/(?:schema|meta/[a-z-]+))");
+
+    private final SchemaFiles files;
+    private final Map<String, SchemaFile> metaschemas = new HashMap<>();
+    private final Map<String, String> usedFiles = new TreeMap<>();
+
+    SchemaResolver(SchemaFiles files) {
+        this.files = files;
+    }
+
+    /** The text of each file that has been referred to, by its path. */
+    Map<String, String> usedFiles() {
+        return usedFiles;
+    }
+
+    /** Finds the schema that a contract names by a path and an optional fragment. */
+    Part find(String location) {
+        Reference reference = Reference.parse(location);
+        String path = StringUtils.cleanPath(reference.address());
+        Part whole = Objects.requireNonNullElseGet(
+                        files.byPath().get(path), () -> new SchemaFile(path, files.text(path)))
+                .whole();
+        return select(whole, whole, reference.fragment());
+    }
+
+    /** Finds the target of a {@code $ref} that is written at the given place. */
+    Part resolve(Part from, Reference reference) {
+        Part resource = reference.address().isEmpty() ? from : findResource(from, reference);
+        return select(from, resource, reference.fragment());
+    }
+
+    private Part select(Part from, Part resource, String fragment) {
+        SchemaFile file = resource.file();
+        if (!metaschemas.containsValue(file)) {
+            usedFiles.put(file.path(), file.text());
+        }
+        List<Part> found = file.findByFragment(resource, fragment);
+        if (found.isEmpty() && from.equals(resource)) {
+            // Bundlers and API descriptions start their pointers at the top of the file, even below an $id.
+            found = file.findByFragment(file.whole(), fragment);
+        }
+        if (found.isEmpty()) {
+            throw from.invalid("%s has nothing at #%s. Correct the part after #".formatted(file.path(), fragment));
+        }
+        return requireOne(from, "#" + fragment, found);
+    }
+
+    /**
+     * An {@code $id} comes before a path, as the specification demands. If several files have that {@code $id}, as two
+     * releases of a publisher may, the referring file itself or the file at the relative path is meant.
+     */
+    private Part findResource(Part from, Reference reference) {
+        String id = reference.resolveAgainst(from.base());
+        List<Part> inSameFile = from.file().findById(id);
+        if (!inSameFile.isEmpty()) {
+            return requireOne(from, id, inSameFile);
+        }
+        Matcher standard = METASCHEMA.matcher(id);
+        if (standard.matches()) {
+            return metaschemas
+                    .computeIfAbsent(id, key -> readMetaschema(from, standard))
+                    .whole();
+        }
+        String path = StringUtils.applyRelativePath(from.file().path(), Reference.decode(reference.address()));
+        SchemaFile atPath = files.byPath().get(StringUtils.cleanPath(path));
+        if (atPath != null && (atPath.whole().base().equals(id) || findById(id).isEmpty())) {
+            return atPath.whole();
+        }
+        for (String name : List.of(id, reference.address())) {
+            List<Part> found = findById(name);
+            if (!found.isEmpty()) {
+                return requireOne(from, name, found);
+            }
+        }
+        throw notFound(from, reference);
+    }
+
+    private List<Part> findById(String id) {
+        return files.byPath().values().stream()
+                .flatMap(file -> file.findById(id).stream())
+                .toList();
+    }
+
+    private static Part requireOne(Part from, String id, List<Part> found) {
+        if (found.size() > 1) {
+            throw from.invalid(
+                    "%s is ambiguous, because it identifies both %s and %s. Remove one, or refer to it by its path"
+                            .formatted(id, found.get(0), found.get(1)));
+        }
+        return found.get(0);
+    }
+
+    private InvalidContractException notFound(Part from, Reference reference) {
+        List<String> broken = files.byPath().values().stream()
+                .filter(file -> !file.tryParse())
+                .map(SchemaFile::path)
+                .limit(5)
+                .toList();
+        return from.invalid("no file has the relative path or the $id " + reference.address()
+                + ". Nothing is fetched, so copy that schema into the directory of the contracts"
+                + (broken.isEmpty()
+                        ? ""
+                        : ". These files were not searched, because their syntax is invalid: " + broken));
+    }
+
+    private static SchemaFile readMetaschema(Part from, Matcher address) {
+        try {
+            var resource = new ClassPathResource(address.group(1), SchemaResolver.class.getClassLoader());
+            return new SchemaFile(address.group(), resource.getContentAsString(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw from.invalid(address.group() + " is not a standard metaschema. Correct the address");
+        }
+    }
+}

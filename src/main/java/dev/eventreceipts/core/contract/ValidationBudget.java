@@ -1,0 +1,48 @@
+package dev.eventreceipts.core.contract;
+
+import com.networknt.schema.SchemaException;
+import java.util.function.Supplier;
+
+/**
+ * Limits the work of validating one event against one schema. It counts steps instead of time, so that all instances
+ * reach the same verdict. It belongs to the thread, because the library passes no context to a pattern.
+ */
+final class ValidationBudget {
+
+    /** One step is one character that Java's regex engine reads. */
+    private static final int MAX_STEPS = 10_000_000;
+
+    private static final ThreadLocal<ValidationBudget> CURRENT = new ThreadLocal<>();
+
+    /**
+     * Ends the whole validation, because {@code not} would turn a mere mismatch into a success. The library logs any
+     * exception of another superclass, with member names from the event.
+     */
+    static final class ExceededException extends SchemaException {
+
+        ExceededException() {
+            super("The validation needs too much work");
+        }
+    }
+
+    private long remaining = MAX_STEPS;
+
+    private ValidationBudget() {}
+
+    static <T> T limit(Supplier<T> validation) {
+        CURRENT.set(new ValidationBudget());
+        try {
+            return validation.get();
+        } finally {
+            CURRENT.remove();
+        }
+    }
+
+    static void spend(long steps) {
+        ValidationBudget budget = CURRENT.get();
+        budget.remaining -= steps;
+        if (budget.remaining < 0) {
+            throw new ExceededException();
+        }
+    }
+}
