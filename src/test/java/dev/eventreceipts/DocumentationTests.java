@@ -119,8 +119,8 @@ class DocumentationTests {
     }
 
     @Test
-    void readmeHasAtMost200Lines() throws IOException {
-        assertThat(Files.readAllLines(README)).hasSizeLessThanOrEqualTo(200);
+    void readmeHasAtMost150Lines() throws IOException {
+        assertThat(Files.readAllLines(README)).hasSizeLessThanOrEqualTo(150);
     }
 
     private static Stream<String> anchors(Path page) throws IOException {

@@ -72,6 +72,7 @@ class SettingsTests {
             `event-receipts:\\n  require-subject: maybe`     | 2:20: event-receipts.require-subject must be true or false
             `event-receipts.targets.a:\\n  concurrency: many` | 2:16: event-receipts.targets.a.concurrency must be an integer
             `event-receipts:\\n  schema-version:\\n    pointer: version` | 3:14: event-receipts.schema-version.pointer must be a JSON Pointer, such as /schemaVersion
+            `event-receipts:\\n  schema-version:\\n    extension: dataVersion` | 3:16: event-receipts.schema-version.extension must name an extension attribute in lower-case letters and digits, such as dataversion
             `event-receipts.operators:\\n  ada: { pasword: 8HqZ3vLm0w }` | 2:19: The elements [event-receipts.operators.ada.pasword] were left unbound
             `event-receipts.operators:\\n  ada: { password: 8HqZ3vLm0w }` | 2:20: event-receipts.operators.ada.password must be a bcrypt hash
             `event-receipts.operators:\\n  ada: { role: boss }` | 2:16: event-receipts.operators.ada.role must be one of [metrics, viewer, admin]

@@ -109,7 +109,7 @@ final class StartupLog {
         }
         if (contracts.isSample() && producers.names().isEmpty()) {
             LOG.info(
-                    "The sample's strict rules apply, because there are neither contracts nor producers: an event needs {}. To receive your own events, put a contract into the directory contracts, and restart",
+                    "The sample's strict rules apply (http-samples/application.yaml), because there are neither contracts nor producers: an event needs {}. To receive your own events, put a contract into the directory contracts, and restart",
                     String.join(" and ", requirements));
         } else {
             LOG.info("As configured, each CloudEvent needs {}", String.join(" and ", requirements));

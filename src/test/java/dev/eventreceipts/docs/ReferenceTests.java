@@ -77,7 +77,7 @@ class ReferenceTests {
         var page = new ReferencePage(this, "contract.schema.json", """
                 # Contract keys
 
-                A contract is a YAML file in the directory `contracts`. [The standalone program](../tutorial.md) has examples. For completion in your editor,
+                A contract is a YAML file in the directory `contracts`. [Contract files](../contracts.md) has examples. For completion in your editor,
                 copy [`contract.schema.json`](../../main/resources/dev/eventreceipts/core/contract/contract.schema.json) into that directory, and begin
                 each file with `# yaml-language-server: $schema=contract.schema.json`.
                 """);

@@ -74,7 +74,7 @@ public final class EventFuzzer {
                     new EventRules.Boundary("all", List.of("*")),
                     false,
                     false,
-                    new EventRules.SchemaVersion(JsonPointer.compile("/v"))),
+                    new EventRules.SchemaVersion(JsonPointer.compile("/v"), "schemaversion")),
             Map.of());
 
     private static final String DATA = """

@@ -31,7 +31,7 @@ public final class WebhookFuzzer {
             new EventRules.Boundary("all", List.of("*")),
             false,
             false,
-            new EventRules.SchemaVersion(JsonPointer.compile("/v")));
+            new EventRules.SchemaVersion(JsonPointer.compile("/v"), "schemaversion"));
 
     private static final List<Example> EXAMPLES = new ArrayList<>();
     private static final Map<String, ProviderDefinition> PROVIDERS = new HashMap<>();

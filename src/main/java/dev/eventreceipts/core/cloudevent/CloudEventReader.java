@@ -151,7 +151,7 @@ public final class CloudEventReader {
     private ReadResult readStructuredMode(Delivery delivery) {
         RawEvent event = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readObject);
         if (event == null) {
-            return malformedBody("one JSON object");
+            return malformedBody(delivery, "one JSON object");
         }
         return readSingle(event, delivery);
     }
@@ -159,14 +159,16 @@ public final class CloudEventReader {
     private ReadResult readBatchedMode(Delivery delivery) {
         List<BatchItem> events = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readArray);
         if (events == null) {
-            return malformedBody("one JSON array of objects");
+            return malformedBody(delivery, "one JSON array of objects");
         }
         return readBatch(events, delivery);
     }
 
-    private static Invalid malformedBody(String expected) {
+    private static Invalid malformedBody(Delivery delivery, String expected) {
         return new Invalid(
-                Reason.MALFORMED_EVENT, "The body must be " + expected + StrictJson.RULES_OF_CLOUD_EVENTS, UNREADABLE);
+                Reason.MALFORMED_EVENT,
+                "The body must be " + expected + StrictJson.explainCloudEvent(delivery.body()),
+                UNREADABLE);
     }
 
     /**

@@ -47,9 +47,20 @@ public record EventRules(
      * Where events name the schema version of their data.
      *
      * @param pointer the JSON Pointer to the schema version in an event's data
+     * @param extension the extension attribute that names the schema version if the data names none, such as
+     *     {@code dataversion}. It does not apply to providers, and does not satisfy {@code require-schema-version}
      */
     public record SchemaVersion(
-            @DefaultValue("/schemaVersion") JsonPointer pointer) {}
+            @DefaultValue("/schemaVersion") JsonPointer pointer,
+            @DefaultValue("schemaversion") String extension) {
+
+        public SchemaVersion {
+            if (!AttributeSyntax.isExtension(extension)) {
+                throw new IllegalArgumentException(
+                        "event-receipts.schema-version.extension must name an extension attribute in lower-case letters and digits, such as dataversion");
+            }
+        }
+    }
 
     /**
      * The rules for a provider's webhooks: any source is accepted, and neither a subject nor a schema version is

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonPointer;
@@ -35,6 +36,9 @@ final class EventValidator {
 
     /** A longer attribute name is left out of the reason, because reasons are stored and indexed. */
     private static final int MAX_NAME_IN_REASON = 64;
+
+    /** As many digits as always fit a {@code long}. */
+    private static final Pattern DIGITS = Pattern.compile("\\d{1,18}");
 
     private static final String TEXT =
             "must be a non-empty string without control characters, noncharacters and lone surrogates";
@@ -93,6 +97,7 @@ final class EventValidator {
         if (!violations.isEmpty() || id == null || source == null || type == null) {
             return new ReadResult.Invalid(violations, raw.summary());
         }
+        JsonNode versionInExtension = isWebhook || schemaVersion != null ? null : readVersionInExtension(extensions);
         ValidEvent event = new ValidEvent(
                 id,
                 source,
@@ -104,7 +109,8 @@ final class EventValidator {
                 extensions,
                 data.bytes(),
                 data.json(),
-                schemaVersion,
+                schemaVersion != null ? schemaVersion : versionInExtension,
+                versionInExtension != null,
                 recordKey);
         return ReadResult.Valid.ofSingleEvent(new ReadResult.Item(event, delivery));
     }
@@ -257,8 +263,8 @@ final class EventValidator {
         JsonNode json = isWebhook ? StrictJson.parse(bytes) : StrictJson.parseCloudEvent(bytes);
         boolean mustBeJson = raw.declaresMediaType() || rules.requireSchemaVersion();
         if (json == null && mustBeJson) {
-            String limits = isWebhook ? StrictJson.RULES : StrictJson.RULES_OF_CLOUD_EVENTS;
-            add(Reason.MALFORMED_EVENT, "The data must be one JSON value" + limits);
+            String explanation = isWebhook ? StrictJson.explain(bytes) : StrictJson.explainCloudEvent(bytes);
+            add(Reason.MALFORMED_EVENT, "The data must be one JSON value" + explanation);
             return null;
         }
         return Data.of(bytes, json);
@@ -291,6 +297,20 @@ final class EventValidator {
             return null;
         }
         return ValidEvent.isVersionNumber(version)
+                ? JsonNodeFactory.instance.numberNode(Long.parseLong(version))
+                : JsonNodeFactory.instance.stringNode(version);
+    }
+
+    /**
+     * The version that the configured extension names; null if the event lacks it. Digits are an integer even in a
+     * string, because binary mode has only strings, and the mode must not change the version.
+     */
+    private @Nullable JsonNode readVersionInExtension(Map<String, Object> extensions) {
+        String version = Objects.toString(extensions.get(rules.schemaVersion().extension()), null);
+        if (version == null) {
+            return null;
+        }
+        return DIGITS.matcher(version).matches()
                 ? JsonNodeFactory.instance.numberNode(Long.parseLong(version))
                 : JsonNodeFactory.instance.stringNode(version);
     }

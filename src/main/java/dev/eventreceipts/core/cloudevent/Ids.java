@@ -84,6 +84,9 @@ public final class Ids {
         return id(event.source(), event.id(), parts -> {
             addContent(event, data, parts.text(producer).text(consumer).text(event.dataschema()));
             violations.forEach(violation -> parts.text(violation.code()));
+            if (event.isVersionFromExtension()) {
+                parts.json(event.versionOrFirst());
+            }
             extensions
                     .filter(event.extensions()::containsKey)
                     .forEach(name -> parts.text(name).text(event.attribute(name)));
@@ -216,9 +219,18 @@ public final class Ids {
         addValues(event, data, parts.text(findVersionBesideData(event)));
     }
 
-    /** What identifies the schema version outside the data: a provider's version, or else the {@code dataschema}. */
+    /**
+     * What identifies the schema version outside the data: the extension {@code schemaversion}, and the
+     * {@code dataschema} unless the data or a provider names the version. The result is the same for every value of
+     * {@code schema-version.extension}, so that a retry stays a duplicate when that setting changes.
+     */
     private static @Nullable String findVersionBesideData(ValidEvent event) {
-        return event.schemaVersion() == null ? event.dataschema() : event.attribute(ValidEvent.SCHEMA_VERSION);
+        String extension = event.attribute(ValidEvent.SCHEMA_VERSION);
+        String dataschema = event.schemaVersion() == null || event.isVersionFromExtension() ? event.dataschema() : null;
+        if (dataschema == null) {
+            return extension;
+        }
+        return extension == null ? dataschema : dataschema + " " + extension;
     }
 
     private static void addValues(ValidEvent event, JsonNode data, Fingerprint parts) {

@@ -4,12 +4,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -26,13 +28,8 @@ public final class StrictJson {
     private static final int MAX_DEPTH = 64;
     private static final int MAX_TOKENS = 100_000;
 
-    /** The end of an error message that begins with "… must be one JSON value". */
-    static final String RULES = " in UTF-8, without duplicate members and with nothing after it. It may have "
+    private static final String RULES = " in UTF-8, without duplicate members and with nothing after it. It may have "
             + MAX_DEPTH + " levels at most.";
-
-    /** Like {@link #RULES}, but also states the token limit of a CloudEvent. */
-    static final String RULES_OF_CLOUD_EVENTS =
-            RULES + " A CloudEvent may have " + MAX_TOKENS + " names, values and brackets.";
 
     private static final JsonMapper MAPPER =
             mapper(StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build());
@@ -101,6 +98,46 @@ public final class StrictJson {
             // NumberFormatException.
             return null;
         }
+    }
+
+    /**
+     * Explains why {@link #parse(byte[])} has rejected the bytes.
+     *
+     * @return the end of an error message that begins with "… must be one JSON value"
+     */
+    static String explain(byte[] bytes) {
+        return RULES + locateError(MAPPER, bytes);
+    }
+
+    /** Like {@link #explain}, for {@link #parseCloudEvent(byte[])}. */
+    static String explainCloudEvent(byte[] bytes) {
+        return RULES + " A CloudEvent may have " + MAX_TOKENS + " names, values and brackets."
+                + locateError(FOR_CLOUD_EVENTS, bytes);
+    }
+
+    /**
+     * A sentence that says where the first error is; empty if there is none. Jackson's message is left out, because it
+     * quotes the input, and violations are logged.
+     */
+    private static String locateError(JsonMapper mapper, byte[] bytes) {
+        String text = decodeUtf8(bytes);
+        if (text == null) {
+            return " It contains bytes that are not UTF-8.";
+        }
+        try (JsonParser parser = mapper.createParser(text.toCharArray())) {
+            try {
+                mapper.readTree(parser);
+                return parser.nextToken() == null ? "" : describeErrorAt(parser.currentTokenLocation());
+            } catch (RuntimeException e) {
+                TokenStreamLocation location = e instanceof JacksonException known ? known.getLocation() : null;
+                return describeErrorAt(
+                        location != null && location.getLineNr() > 0 ? location : parser.currentLocation());
+            }
+        }
+    }
+
+    private static String describeErrorAt(TokenStreamLocation location) {
+        return " The first error is at line " + location.getLineNr() + ", column " + location.getColumnNr() + ".";
     }
 
     /**

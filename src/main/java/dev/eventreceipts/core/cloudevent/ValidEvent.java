@@ -22,6 +22,8 @@ import tools.jackson.databind.node.LongNode;
  * @param schemaVersion the schema version that the event names: an integer, or any other value as a string. Null if it
  *     names none. It then has the {@link #FIRST_VERSION}, unless a contract identifies its version by the
  *     {@code dataschema} or an Avro id
+ * @param isVersionFromExtension whether the version comes from the extension that {@link EventRules.SchemaVersion}
+ *     names
  * @param recordKey the key of the Kafka record that has carried the event; empty if that record has no key, and null if
  *     the event did not come from Kafka
  */
@@ -37,12 +39,15 @@ public record ValidEvent(
         byte @Nullable [] data,
         JsonNode json,
         @Nullable JsonNode schemaVersion,
+        boolean isVersionFromExtension,
         byte @Nullable [] recordKey) {
 
     /** The schema version of an event that names none, because few producers number their first version. */
     public static final JsonNode FIRST_VERSION = LongNode.valueOf(1);
 
-    /** The extension that holds the provider's API version in a webhook's event. */
+    /**
+     * The extension that holds the provider's API version in a webhook's event, and by default a CloudEvent's version.
+     */
     public static final String SCHEMA_VERSION = "schemaversion";
 
     /** The extension that holds the tenant in a webhook's event. The source also ends with the tenant. */
@@ -56,6 +61,36 @@ public record ValidEvent(
 
     private static final Pattern OFFSET_TOO_LARGE = Pattern.compile(".*[+-](18:(?!00)|19:|2.:)..");
     private static final Pattern BEYOND_NANOSECONDS = Pattern.compile("(?<=\\.\\d{9})\\d+");
+
+    /** An event whose version, if it has one, comes from its data or from a provider's definition. */
+    public ValidEvent(
+            String id,
+            String source,
+            String type,
+            @Nullable String subject,
+            @Nullable String time,
+            @Nullable String dataschema,
+            @Nullable String datacontenttype,
+            Map<String, Object> extensions,
+            byte @Nullable [] data,
+            JsonNode json,
+            @Nullable JsonNode schemaVersion,
+            byte @Nullable [] recordKey) {
+        this(
+                id,
+                source,
+                type,
+                subject,
+                time,
+                dataschema,
+                datacontenttype,
+                extensions,
+                data,
+                json,
+                schemaVersion,
+                false,
+                recordKey);
+    }
 
     /** Whether a schema version that is written as a string is a number, and not a name. */
     public static boolean isVersionNumber(String version) {
@@ -132,6 +167,7 @@ public record ValidEvent(
                 bytes,
                 value,
                 schemaVersion,
+                isVersionFromExtension,
                 recordKey);
     }
 
@@ -149,6 +185,7 @@ public record ValidEvent(
                 data,
                 json,
                 schemaVersion,
+                isVersionFromExtension,
                 recordKey);
     }
 

@@ -9,7 +9,8 @@
  *   <li>{@code specversion} is {@code 1.0}.
  *   <li>All attributes are well-formed.
  *   <li>{@code source} is one of {@code event-receipts.boundary.sources}.
- *   <li>The data is readable. With {@code require-schema-version}, it is JSON that names an integer version.
+ *   <li>The data is readable. With {@code require-schema-version}, it is JSON that names an integer version. Otherwise,
+ *       an extension may name the version if the data names none.
  * </ol>
  *
  * <p>These steps depend only on the event and the settings, never on a contract. After them, the contracts give their

@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.ledger;
 
 import dev.eventreceipts.core.cloudevent.Ids;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param eventKey the key of the event's row, which contains a hash of its content
  * @param extensions the event's extensions as JSON; null if it has none
+ * @param namedVersion the schema version in the event's row, as JSON; null if the event named none
  * @param hasRequest whether the event's row has the original HTTP request, which {@code forward-to} passes on
  * @param dataRemoved whether retention or an erasure has removed the event's data
  * @param projectionRemoved whether retention or an erasure has removed the values that the consumer read
@@ -18,6 +20,7 @@ record KnownReceipt(
         ReceiptView view,
         UUID eventKey,
         @Nullable String extensions,
+        @Nullable String namedVersion,
         boolean hasRequest,
         boolean dataRemoved,
         boolean projectionRemoved,
@@ -30,6 +33,13 @@ record KnownReceipt(
     /** Whether the event has the same content as the recorded one. Time, extensions and HTTP mode do not count. */
     boolean hasContentOf(Candidate.Valid event) {
         return Ids.contentHash(eventKey) == event.contentHash();
+    }
+
+    /**
+     * Whether the event has the recorded one's version. A changed setting can give the same content another version.
+     */
+    boolean hasVersionOf(Candidate.Valid event) {
+        return Objects.equals(namedVersion, Objects.toString(event.event().schemaVersion(), null));
     }
 
     boolean hasFingerprintOf(Candidate.Valid event) {

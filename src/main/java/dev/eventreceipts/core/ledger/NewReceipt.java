@@ -6,6 +6,7 @@ import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.MessageTable.NewMessage;
 import dev.eventreceipts.core.traffic.ReceiptKind;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -107,6 +108,14 @@ record NewReceipt(
                 null,
                 false);
         boolean hasRequest = candidate.delivery().request() != null;
-        return new KnownReceipt(view, eventKey, extensionsAsJson(), hasRequest, false, false, fingerprint());
+        return new KnownReceipt(
+                view,
+                eventKey,
+                extensionsAsJson(),
+                Objects.toString(event.schemaVersion(), null),
+                hasRequest,
+                false,
+                false,
+                fingerprint());
     }
 }

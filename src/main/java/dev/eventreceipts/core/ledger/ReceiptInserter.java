@@ -93,7 +93,7 @@ final class ReceiptInserter {
             boolean wouldLoseRequest = event.delivery().request() != null && !other.hasRequest();
             boolean hasSameProducer =
                     Objects.equals(event.delivery().producer(), other.view().producer());
-            if (isAvailable && hasSameProducer && !wouldLoseRequest) {
+            if (isAvailable && hasSameProducer && other.hasVersionOf(event) && !wouldLoseRequest) {
                 return other.eventKey();
             }
         }

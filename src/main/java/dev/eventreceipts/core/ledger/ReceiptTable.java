@@ -61,7 +61,7 @@ class ReceiptTable {
                 insert into event_receipts_event (
                     id, received_at, arrived_at, source, event_id, type, subject, event_time, dataschema,
                     datacontenttype, extensions, schema_version, producer, traceparent, tracestate, request,
-                    record_key, data_is_json, data)
+                    record_key, version_from_extension, data_is_json, data)
                 select * from (select
                     unnest(:e.id::uuid[]), unnest(:e.received_at::timestamptz[]),
                     unnest(:e.arrived_at::timestamptz[]), unnest(:e.source::varchar[]),
@@ -71,7 +71,7 @@ class ReceiptTable {
                     unnest(:e.schema_version::varchar[]), unnest(:e.producer::varchar[]),
                     unnest(:e.traceparent::varchar[]), unnest(:e.tracestate::varchar[]),
                     unnest(:e.request::varchar[]), unnest(:e.record_key::bytea[]),
-                    unnest(:e.data_is_json::boolean[]), unnest(:e.data::bytea[])) as input (id)
+                    unnest(:e.version_from_extension::boolean[]), unnest(:e.data_is_json::boolean[]), unnest(:e.data::bytea[])) as input (id)
                 where (id in (select event from new_receipts)) is true
                 on conflict do nothing),
             new_messages as (
@@ -188,6 +188,10 @@ class ReceiptTable {
                         "schema_version",
                         String.class,
                         row -> Objects.toString(row.event().schemaVersion(), null))
+                .column(
+                        "version_from_extension",
+                        Boolean.class,
+                        row -> row.event().isVersionFromExtension())
                 .column("producer", String.class, NewReceipt::producer)
                 .column(
                         "traceparent",
@@ -397,6 +401,7 @@ class ReceiptTable {
                 readView(row),
                 row.getObject("event", UUID.class),
                 row.getString("extensions"),
+                row.getString("named_version"),
                 row.getBoolean("has_request"),
                 row.getBoolean("data_removed"),
                 row.getBoolean("projection_removed"),

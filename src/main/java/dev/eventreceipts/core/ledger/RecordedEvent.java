@@ -62,6 +62,7 @@ public class RecordedEvent implements Sized {
     private @Nullable String datacontenttype;
     private @Nullable String extensions;
     private @Nullable String schemaVersion;
+    private boolean versionFromExtension;
     private @Nullable String producer;
     private @Nullable String traceparent;
     private @Nullable String tracestate;
@@ -120,6 +121,7 @@ public class RecordedEvent implements Sized {
         this.datacontenttype = row.getString("datacontenttype");
         this.extensions = row.getString("extensions");
         this.schemaVersion = row.getString("named_version");
+        this.versionFromExtension = row.getBoolean("version_from_extension");
         this.producer = row.getString("producer");
         this.traceparent = row.getString("traceparent");
         this.tracestate = row.getString("tracestate");
@@ -296,6 +298,7 @@ public class RecordedEvent implements Sized {
                 data,
                 parseData(data, dataIsJson),
                 parseVersion(schemaVersion),
+                versionFromExtension,
                 recordKey);
     }
 

@@ -6,15 +6,21 @@ import dev.eventreceipts.core.cloudevent.EventRules;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.YamlPropertySourceLoader;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import org.springframework.core.io.ClassPathResource;
 
 /** Configures the {@link CloudEventReader} for the configured producers. */
 @Configuration(proxyBeanMethods = false)
@@ -22,7 +28,8 @@ class DeliveryConfiguration {
 
     @Bean
     CloudEventReader cloudEventReader(
-            EventRules rules, ProducerRegistry producers, ContractRegistry contracts, Environment environment) {
+            EventRules rules, ProducerRegistry producers, ContractRegistry contracts, Environment environment)
+            throws IOException {
         Map<String, Function<Delivery, Map<String, Object>>> webhooks = new HashMap<>();
         for (Provider provider : producers.providers()) {
             webhooks.put(
@@ -30,23 +37,20 @@ class DeliveryConfiguration {
                     delivery -> provider.definition().attributes(provider.sourceOf(delivery.tenant()), delivery));
         }
         boolean isSample = contracts.isSample() && producers.names().isEmpty();
-        return new CloudEventReader(isSample ? rulesOfSample(rules, Binder.get(environment)) : rules, webhooks);
+        return new CloudEventReader(isSample ? rulesOfSample(environment) : rules, webhooks);
     }
 
     /**
-     * Returns the rules for the sample contracts. Their defaults are stricter, so that the sample can demonstrate each
-     * kind of rejection. Settings still override these defaults.
+     * Returns the rules for the sample contract, whose defaults come from the built-in copy of
+     * {@code http-samples/application.yaml}. The user's settings override them.
      */
-    private static EventRules rulesOfSample(EventRules rules, Binder settings) {
-        String name =
-                settings.bind("event-receipts.boundary.name", String.class).orElseGet(() -> "orders");
-        List<String> sources = settings.bind("event-receipts.boundary.sources", Bindable.listOf(String.class))
-                .orElseGet(() -> List.of("urn:checkout:"));
-        boolean requireSubject =
-                settings.bind("event-receipts.require-subject", Boolean.class).orElseGet(() -> true);
-        boolean requireSchemaVersion = settings.bind("event-receipts.require-schema-version", Boolean.class)
-                .orElseGet(() -> true);
-        return new EventRules(
-                new EventRules.Boundary(name, sources), requireSubject, requireSchemaVersion, rules.schemaVersion());
+    private static EventRules rulesOfSample(Environment environment) throws IOException {
+        var file = new ClassPathResource("sample/application.yaml", DeliveryConfiguration.class);
+        List<ConfigurationPropertySource> sources = new ArrayList<>();
+        ConfigurationPropertySources.get(environment).forEach(sources::add);
+        ConfigurationPropertySources.from(new YamlPropertySourceLoader().load("sample", file))
+                .forEach(sources::add);
+        return new Binder(sources, new PropertySourcesPlaceholdersResolver(environment))
+                .bindOrCreate("event-receipts", EventRules.class);
     }
 }

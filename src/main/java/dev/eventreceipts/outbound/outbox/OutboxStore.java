@@ -60,7 +60,7 @@ public class OutboxStore {
                 m.changed_at, m.resends, m.order_mode, m.head_of, m.overtaken,
                 r.event, r.recorded_at, r.last_duplicate_at, r.duplicates, r.kind, r.schema_version, r.result_version,
                 r.input_differed, r.adaptations, r.filtered_by, r.projection_removed,
-                e.received_at, e.arrived_at, e.data_is_json, e.data_removed, e.source, e.event_id, e.type, e.subject,
+                e.received_at, e.arrived_at, e.data_is_json, e.version_from_extension, e.data_removed, e.source, e.event_id, e.type, e.subject,
                 e.event_time, e.dataschema, e.datacontenttype, e.schema_version as named_version, e.producer,
                 e.traceparent, e.tracestate, e.record_key, m.fits,
                 case when m.fits then r.projection else '' end as projection, case when m.fits then e.data end as data,

@@ -33,6 +33,7 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.context.request.WebRequest;
 import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
 import org.springframework.web.servlet.mvc.method.annotation.ResponseEntityExceptionHandler;
+import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /**
@@ -156,6 +157,11 @@ class ApiErrorHandler extends ResponseEntityExceptionHandler {
                     .map(String::valueOf)
                     .sorted()
                     .collect(Collectors.joining(", ", "The request body has an unknown member; allowed are ", "."));
+        }
+        if (e.getCause() instanceof StreamReadException syntax && syntax.getLocation() != null) {
+            return "The request body is not valid JSON. The first error is at line "
+                    + syntax.getLocation().getLineNr() + ", column "
+                    + syntax.getLocation().getColumnNr() + ".";
         }
         return e instanceof HttpMessageNotReadableException
                 ? "The request body is not valid JSON, or does not have the documented members."

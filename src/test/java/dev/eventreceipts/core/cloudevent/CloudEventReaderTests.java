@@ -67,6 +67,58 @@ class CloudEventReaderTests {
                 .endsWith("set event-receipts.require-schema-version=false.");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            2     | {}                     | 2
+            "2"   | {}                     | 2
+            "02"  | {}                     | 2
+            "2.0" | {}                     | "2.0"
+            true  | {}                     | "true"
+            "2"   | {"schemaVersion":null} | 2
+            "2"   | {"schemaVersion":3}    | 3
+            """)
+    void extensionNamesTheVersionInBothModesUnlessTheDataDoes(String extension, String data, String version) {
+        Map<String, String> headers = headers();
+        headers.put("ce-schemaversion", extension.replace("\"", ""));
+
+        for (Delivery delivery :
+                List.of(binary(headers, data), structured(event("schemaversion", extension, "data", data)))) {
+            assertThat(valid(read(delivery, false, false)).schemaVersion()).hasToString(version);
+        }
+    }
+
+    @Test
+    void settingNamesAnotherExtensionForTheVersion() {
+        Delivery delivery = structured(event("schemaversion", "2", "dataversion", "3", "data", null));
+
+        assertThat(valid(read(delivery, false, false, "dataversion")).schemaVersion())
+                .hasToString("3");
+    }
+
+    @Test
+    void requiredVersionMustBeInTheData() {
+        assertThat(reasons(read(structured(event("schemaversion", "2", "data", "{}")))))
+                .containsExactly("missing-schema-version");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "b" 2}            | 5
+            "b":2,}           | 7
+            "b":2             | 6
+            "a":2}            | 4
+            "b":2} {}         | 8
+            "b":1e9999999999, | 17
+            """)
+    void malformedJsonIsAnsweredWithItsLineAndColumn(String secondLine, int column) {
+        String json = "{\"a\":1,\n" + secondLine;
+
+        for (Delivery delivery : List.of(binary(headers(), json), structured(json), batch(json))) {
+            assertThat(((ReadResult.Invalid) read(delivery)).violations().get(0).detail())
+                    .endsWith("The first error is at line 2, column " + column + ".");
+        }
+    }
+
     @Test
     void structuredModeHasTheAttributesInTheBody() {
         ValidEvent event = valid(read(structured(event(

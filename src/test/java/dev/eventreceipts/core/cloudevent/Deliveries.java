@@ -76,11 +76,15 @@ final class Deliveries {
     }
 
     static ReadResult read(Delivery delivery, boolean requireSubject, boolean requireSchemaVersion) {
+        return read(delivery, requireSubject, requireSchemaVersion, "schemaversion");
+    }
+
+    static ReadResult read(Delivery delivery, boolean requireSubject, boolean requireSchemaVersion, String extension) {
         EventRules rules = new EventRules(
                 new EventRules.Boundary("orders", List.of("urn:checkout:")),
                 requireSubject,
                 requireSchemaVersion,
-                new EventRules.SchemaVersion(JsonPointer.compile("/schemaVersion")));
+                new EventRules.SchemaVersion(JsonPointer.compile("/schemaVersion"), extension));
         return new CloudEventReader(rules, Map.of()).read(delivery);
     }
 

@@ -81,6 +81,26 @@ class IdsTests {
     }
 
     @Test
+    void contentIdDoesNotDependOnWhichExtensionNamesTheVersion() {
+        Delivery delivery =
+                structured(event("schemaversion", "2", "dataversion", "3", "dataschema", "\"urn:a\"", "data", "{}"));
+
+        assertThat(Stream.of("schemaversion", "dataversion", "absent")
+                        .map(extension -> Ids.contentId(valid(read(delivery, false, false, extension))))
+                        .distinct())
+                .hasSize(1);
+    }
+
+    @Test
+    void rejectionOfAnotherVersionInTheExtensionHasAnotherId() {
+        assertThat(Stream.of("2", "3")
+                        .map(version -> structured(event("dataversion", version, "data", "{}")))
+                        .map(delivery -> valid(read(delivery, false, false, "dataversion")))
+                        .map(event -> Ids.rejectionId("shop", event, "orders@1", List.of())))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     void idsOfOneEventLieBetweenLowestAndHighest() {
         ValidEvent event = valid(read(structured(event())));
         List<UUID> ids = List.of(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.Project;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
@@ -165,6 +166,27 @@ class DefaultRulesIntegrationTests {
                             "event-receipts.boundary.sources");
             assertThat(log).contains("The sample's strict rules apply");
         }
+    }
+
+    @Test
+    void filesThatTheQuickStartCopiesKeepTheRulesOfTheSample() {
+        try (RunningReceiver restarted = RunningReceiver.start(
+                OnH2.Database.newDatabase(),
+                "--event-receipts.contracts=" + Project.file("http-samples/contracts"),
+                "--spring.config.additional-location=" + Project.file("http-samples/application.yaml"))) {
+            Response response = restarted.client().post("/events", headers(Receiver.TYPE, "application/json"), "{}");
+
+            assertThat(response.body().path("violations").findValuesAsString("reason"))
+                    .containsExactly("missing-subject", "source-outside-orders-boundary", "missing-schema-version");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/events", "/replays"})
+    void malformedJsonIsAnsweredWithItsLineAndColumn(String path) {
+        Response response = running.client().post(path, headers("plain", "application/json"), "{\n\"events\": {,}}");
+
+        assertThat(response.at("/detail")).contains("line 2, column 12");
     }
 
     private Response send(String type, String mediaType, String data) {
