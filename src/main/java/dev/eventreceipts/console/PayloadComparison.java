@@ -54,7 +54,7 @@ class PayloadComparison {
             before = earlier.json();
             fieldsByPointer(contract, earlier).forEach(read::putIfAbsent);
         }
-        Set<JsonPointer> unreadable = findUnreadable(contract, event, violations);
+        Set<JsonPointer> unreadable = findUnreadable(contract, event, before, violations);
         var lines = new PayloadDiff(before, event.json(), reader.schemaVersion(), read, unreadable).compare();
         model.addAttribute("accepted", accepted)
                 .addAttribute("difference", lines)
@@ -76,7 +76,7 @@ class PayloadComparison {
      * of a version that it does not accept, so in that case the required fields are checked here for their JSON types.
      */
     private static Set<JsonPointer> findUnreadable(
-            ConsumerContract contract, ValidEvent event, List<Violation> violations) {
+            ConsumerContract contract, ValidEvent event, JsonNode before, List<Violation> violations) {
         List<String> codes = violations.stream().map(Violation::code).toList();
         boolean isUnknownVersion = contract.findVersion(event) == null;
         Set<JsonPointer> pointers = new HashSet<>();
@@ -86,7 +86,9 @@ class PayloadComparison {
                     || codes.contains(Reason.INVALID_DATA_FIELD.code(field.name()));
             JsonNode value = event.json().at(pointer);
             boolean hasValue = !value.isMissingNode() && field.type().includes(value);
-            if (isRejected || (isUnknownVersion && field.defaultValue() == null && !hasValue)) {
+            // An optional field counts too if it is gone, because its default would hide a rename.
+            boolean isGone = value.isMissingNode() && !before.at(pointer).isMissingNode();
+            if (isRejected || isGone || (isUnknownVersion && field.defaultValue() == null && !hasValue)) {
                 pointers.add(pointer);
             }
         }

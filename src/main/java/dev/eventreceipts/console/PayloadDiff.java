@@ -19,7 +19,7 @@ import tools.jackson.databind.JsonNode;
  * @param before a missing node if no event was accepted
  * @param version the pointer of the schema version, which is the only value that is compared
  * @param read the names of the fields that the consumer read before, or would read now, by their pointers
- * @param unreadable the pointers at which the consumer needs a value, and finds no valid one
+ * @param unreadable the pointers at which the consumer finds no valid value
  */
 record PayloadDiff(
         JsonNode before,
@@ -90,10 +90,16 @@ record PayloadDiff(
             return;
         }
         JsonNode current = now.at(pointer);
-        JsonNode old = before.at(pointer).isMissingNode() ? current : before.at(pointer);
-        if (old.getNodeType() != current.getNodeType() || old.isEmpty() || current.isEmpty()) {
+        JsonNode old = before.at(pointer);
+        // Null and an empty list do not show which fields an earlier event could have had there.
+        boolean isLeaf = current.isEmpty() || old.isNull() || (old.isArray() && old.isEmpty());
+        if (isLeaf || (!old.isMissingNode() && old.getNodeType() != current.getNodeType())) {
             pointers.add(pointer);
-        } else if (current.isArray()) {
+        }
+        if (isLeaf) {
+            return;
+        }
+        if (current.isArray()) {
             collect(pointer.appendIndex(0), pointers);
         } else {
             Stream.concat(old.propertyNames().stream(), current.propertyNames().stream())
@@ -111,8 +117,7 @@ record PayloadDiff(
         boolean isNullInOne = (old.isNull() || current.isNull()) && !old.isMissingNode() && !current.isMissingNode();
         Kind kind;
         String note = field == null || pointer.toString().equals("/" + field) ? null : "read as " + field;
-        boolean isRemoved = current.isMissingNode() && !old.isMissingNode();
-        if (field != null && (isRemoved || unreadable.contains(pointer))) {
+        if (field != null && unreadable.contains(pointer)) {
             kind = Kind.MISSING;
             note = field + (current.isMissingNode() ? " is missing here" : " is not valid here");
         } else if (!isSame && old.isMissingNode()) {
@@ -120,7 +125,7 @@ record PayloadDiff(
             note = note == null ? "new" : "new, " + note;
         } else if (!isSame && !isNullInOne) {
             kind = Kind.CHANGED;
-            note = isRemoved ? "removed" : note;
+            note = current.isMissingNode() ? "removed" : note;
         } else {
             kind = field != null ? Kind.READ : isSame ? Kind.SAME : Kind.NULL_IN_ONE;
         }

@@ -248,7 +248,7 @@ class ConsoleBrowserTests {
             browser.get("http://127.0.0.1:" + secured.port() + "/console");
             typeLogin();
             tabTo("a.row", Keys.ENTER);
-            awaitText("#fix", "pointer: /payer/id");
+            awaitText(".diff", "/payer/id");
             assertThat(axeFindings(browser)).isEmpty();
 
             browser.manage().deleteCookieNamed("EVENT-RECEIPTS-SESSION");
@@ -259,7 +259,7 @@ class ConsoleBrowserTests {
             assertThat(browser.findElement(By.name("why")).getDomProperty("value"))
                     .isEqualTo("payer is new");
 
-            replaceAccepts(own.resolve("payments.yaml"), text("#fix pre"));
+            acceptSecondVersion(own.resolve("payments.yaml"), "/payer/id");
             tabTo("[action*=replay] button", Keys.ENTER);
             awaitText("main", "Replay finished: 1 of 1");
             assertThat(axeFindings(browser)).isEmpty();
@@ -398,9 +398,9 @@ class ConsoleBrowserTests {
         browser.executeScript(
                 "document.querySelectorAll('code').forEach(code => code.textContent = code.textContent.replace(arguments[0], 'contracts'))",
                 contracts.toString());
-        illustrate(browser, "rejected", 900);
+        illustrate(browser, "rejected", 1190);
 
-        replaceAccepts(contracts.resolve("payments.yaml"), text("#fix pre").replace("# adapt", "adapt"));
+        acceptSecondVersion(contracts.resolve("payments.yaml"), "/payer/reference");
         running.bean(ContractRegistry.class).reload();
         browser.navigate().refresh();
         awaitText("#incident", "3\nof 3 rejected events will be accepted");
@@ -423,7 +423,7 @@ class ConsoleBrowserTests {
         open("/console/incident?reason=type-not-in-contract&schemaVersion=1&type=invoice.paid");
 
         assertThat(axeFindings(browser)).isEmpty();
-        Files.writeString(contracts.resolve("invoices.yaml"), text("#fix pre"));
+        Files.writeString(contracts.resolve("invoices.yaml"), "{ id: invoice-paid, types: [invoice.paid] }");
         click("Replay 1 event");
         awaitText("#incident", "1 of 1 events accepted", "recorded, but not sent anywhere");
 
@@ -439,8 +439,9 @@ class ConsoleBrowserTests {
         assertThat(axeFindings(browser)).isEmpty();
     }
 
-    private static void replaceAccepts(Path file, String lines) throws IOException {
-        Files.writeString(file, Files.readString(file).replace("accepts:\n  - { version: 1 }", lines));
+    private static void acceptSecondVersion(Path file, String pointer) throws IOException {
+        String entry = "  - { version: 2, adapt: [{ field: customerId, pointer: %s }] }".formatted(pointer);
+        Files.writeString(file, Files.readString(file).replace("reads:", entry + "\nreads:"));
     }
 
     private static void pay(String data, int status) {

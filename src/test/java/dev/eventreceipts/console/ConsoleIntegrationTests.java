@@ -8,7 +8,6 @@ import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.operations.replay.RejectionResolver;
 import dev.eventreceipts.outbound.listener.StripeEvents;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -181,10 +180,10 @@ class ConsoleIntegrationTests {
         }
     }
 
-    /** The newest invoice has no subscription, and a default would hide that it has moved. */
+    /** An optional field is marked as missing too, because its default would hide that it has moved. */
     @ParameterizedTest
     @CsvSource({"required, ''", "optional, ', default: null'"})
-    void movedFieldOfALargeInvoiceIsShownAndOfferedFirst(String name, String orElse) throws IOException {
+    void movedFieldOfALargeInvoiceIsShownFirst(String name, String orElse) throws IOException {
         String type = "invoice." + name;
         deploy(name, """
                 id: %s
@@ -193,19 +192,22 @@ class ConsoleIntegrationTests {
                 reads: [{ field: subscription, type: string, pointer: /data/object/subscription%s }]
                 """.formatted(name, type, orElse));
         deliver(type, Receiver.newId(), invoice(1, StripeEvents.ACACIA, "sub_1"), 201);
-        deliver(type, Receiver.newId(), invoice(2, StripeEvents.BASIL, "sub_2"), 422);
         deliver(type, Receiver.newId(), invoice(2, StripeEvents.BASIL, ""), 422);
+        deliver(type, Receiver.newId(), invoice(2, StripeEvents.BASIL, "sub_2"), 422);
         try (WebClient browser = browser()) {
             HtmlPage page = incident(browser, type, "schema-version-not-accepted", name, 2);
-            assertThat(texts(page, ".candidates code").get(0))
-                    .isEqualTo("/data/object/parent/subscription_details/subscription");
+            String moved = "/data/object/parent/subscription_details/subscription";
+            assertThat(texts(page, ".diff .missing th")).containsExactly("/data/object/subscription");
+            assertThat(texts(page, "div > .diff .new th")).contains(moved);
             assertThat(texts(page, "div > .diff tbody th"))
                     .startsWith("/data/object/subscription")
-                    .hasSizeLessThan(9);
+                    .hasSizeLessThanOrEqualTo(12);
             assertThat(texts(page, ".more .diff th")).hasSizeGreaterThan(100);
 
             Files.writeString(
-                    contracts.resolve(name + ".yaml"), texts(page, "#fix pre").get(0), StandardOpenOption.APPEND);
+                    contracts.resolve(name + ".yaml"),
+                    "accepts: [{ version: 2, adapt: [{ field: subscription, pointer: %s }] }]".formatted(moved),
+                    StandardOpenOption.APPEND);
             button(page, "Replay 2 events").click();
             await().untilAsserted(() -> assertThat(receiver.get("/shop/receipts?consumer=" + name)
                             .body()
@@ -261,13 +263,14 @@ class ConsoleIntegrationTests {
     }
 
     @Test
-    void newTypeGetsAContractFromItsEventsAndThenAReplay() throws IOException {
+    void newTypeGetsAContractAndThenAReplay() throws IOException {
         deliver("invoice.sent", Receiver.newId(), "{\"schemaVersion\":1,\"number\":\"2026-1\"}", 422);
         try (WebClient browser = browser()) {
             HtmlPage incident = open(browser, "/console")
                     .getAnchorByText("No consumer subscribes to invoice.sent")
                     .click();
-            deploy("invoice-sent", texts(incident, "#fix pre").get(0));
+            assertThat(texts(incident, "#fix").get(0)).contains("a new YAML file", "invoice.sent");
+            deploy("invoice-sent", "{ id: invoice-sent, types: [invoice.sent] }");
             HtmlPage fixed = browser.getPage(incident.getUrl());
             assertThat(fixed.asNormalizedText()).contains("of 1 rejected events will be accepted", NO_TARGET);
             assertThat(open(browser, "/console/consumer?id=invoice-sent").asNormalizedText())
@@ -422,25 +425,18 @@ class ConsoleIntegrationTests {
     }
 
     @Test
-    void fixForAFieldThatMovesWithinAVersionKeepsItsOldLocation() throws IOException {
-        String contract = "{ id: fees, types: [fee.paid], versions: [1], reads: [{ field: amount, type: number%s }] }";
-        String moved = "{\"schemaVersion\":1,\"fee\":{\"amount\":2}}";
-        deploy("fees", contract.formatted(""));
-        deliver("fee.paid", "moved-fee", moved, 422);
-
+    void fieldThatIsFoundAtAnotherPointerIsNotShownAsMissing() throws IOException {
+        deploy(
+                "fees",
+                "{ id: fees, types: [fee.paid], reads: [{ field: fee, type: number, other-pointers: [/sum] }] }");
+        deliver("fee.paid", Receiver.newId(), "{\"schemaVersion\":1,\"fee\":2}", 201);
+        deliver("fee.paid", Receiver.newId(), "{\"schemaVersion\":2,\"sum\":2}", 422);
         try (WebClient browser = browser()) {
-            HtmlPage page = open(
-                    browser,
-                    "/console/incident?reason=missing-data-amount&consumer=fees&type=fee.paid&schemaVersion=1");
-            deploy(
-                    "fees",
-                    contract.formatted(
-                            ", " + page.<DomNode>querySelector("#fix pre").getTextContent()));
-        }
+            HtmlPage page = incident(browser, "fee.paid", "schema-version-not-accepted", "fees", 2);
 
-        deliver("fee.paid", "moved-fee", moved, 201);
-        deliver("fee.paid", Receiver.newId(), "{\"schemaVersion\":1,\"amount\":2}", 201);
-        running.bean(RejectionResolver.class).run();
+            assertThat(texts(page, ".diff .new th")).containsExactly("/sum");
+            assertThat(texts(page, ".diff .missing th")).isEmpty();
+        }
     }
 
     private static String textInForce(String consumer) {
@@ -753,23 +749,22 @@ class ConsoleIntegrationTests {
     }
 
     @Test
-    void locationWithAnotherNameIsOnlyProposedInAComment() throws IOException {
-        String contract = "id: seats\ntypes: [seat.booked]\nreads: [{ field: status, type: string }]\n";
-        deploy("seats", contract);
-        deliver("seat.booked", Receiver.newId(), "{\"schemaVersion\":2,\"state\":\"paid\"}", 422);
+    void missingAndNewFieldsAreShownButNotMatchedWithEachOther() throws IOException {
+        deploy("seats", "{ id: seats, types: [seat.booked], reads: [{ field: amountCents, type: number }] }");
+        deliver("seat.booked", Receiver.newId(), "{\"schemaVersion\":1,\"amountCents\":150}", 201);
+        deliver("seat.booked", Receiver.newId(), "{\"schemaVersion\":2,\"amountEuros\":1.5}", 422);
         try (WebClient browser = browser()) {
             HtmlPage page = incident(browser, "seat.booked", "schema-version-not-accepted", "seats", 2);
-            assertThat(page.asNormalizedText())
-                    .containsSubsequence(
-                            "See what changed",
-                            "seats.yaml",
-                            "# adapt: [{ field: status, pointer: /state }]",
-                            "Replay 1 event");
 
-            deploy("seats", contract + texts(page, "#fix pre").get(0).replace("# adapt", "adapt"));
-
-            assertThat(browser.<HtmlPage>getPage(page.getUrl()).asNormalizedText())
-                    .containsPattern("1\\s*of 1 rejected events will be accepted");
+            assertThat(texts(page, ".diff .missing")).singleElement().asString().contains("/amountCents", "150");
+            assertThat(texts(page, ".diff .new"))
+                    .singleElement()
+                    .asString()
+                    .contains("/amountEuros", "1.5")
+                    .doesNotContain("amountCents");
+            assertThat(texts(page, "#fix").get(0))
+                    .contains("seats.yaml", "multiply: 100")
+                    .doesNotContain("amountCents", "amountEuros", "@WebhookListener");
         }
     }
 

@@ -63,17 +63,15 @@ class RoundRobinBrowserTests {
     }
 
     @Test
-    void operatorSignsOnCopiesTheFixAndReplays() throws IOException {
+    void operatorSignsOnChangesTheContractAndReplays() throws IOException {
         send(4, USUAL, 201);
         send(20, RENAMED, 422);
         provider.willLogIn("grace", "on-call");
 
         browser.get(balancer.url() + "/console");
         click("Sign in with single sign-on", "Signed in as grace");
-        click("does not accept schema version 2", "orderId may have moved to /orderNumber");
-        String lines = browser.findElement(By.cssSelector("#fix pre"))
-                .getText()
-                .replaceFirst("# adapt(?=.*/orderNumber)", "adapt");
+        click("does not accept schema version 2", "/orderNumber");
+        String lines = "accepts: [{ version: 1 }, { version: 2, adapt: [{ field: orderId, pointer: /orderNumber }] }]";
         Path file = contracts.resolve("billing.yaml");
         Files.writeString(file, Files.readString(file) + lines);
         click("Replay 20 events", "20 of 20 events accepted");

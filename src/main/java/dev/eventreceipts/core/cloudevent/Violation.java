@@ -44,13 +44,6 @@ public record Violation(
         return new Violation(reason, name, detail + " " + advice, location);
     }
 
-    /**
-     * Whether a listener's own code has rejected a value: a constraint of Bean Validation, or a record's constructor.
-     */
-    public boolean comesFromApplication() {
-        return APPLICATION_CHECK.matcher(detail).find();
-    }
-
     /** The detail for the log, without the message of a constraint or a constructor, which may quote the payload. */
     public String detailForLog() {
         return APPLICATION_CHECK.matcher(detail).replaceFirst("$1.");

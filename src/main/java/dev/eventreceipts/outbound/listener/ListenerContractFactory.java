@@ -183,8 +183,7 @@ final class ListenerContractFactory {
             Assert.isTrue(
                     !sendsApiVersion(producer),
                     () -> producer.name() + " sends its API version. Write the version that your endpoint uses, or a"
-                            + " pattern, as in versions = \"*.<release>\". Or write versions = \"*\" to accept each"
-                            + " version that matches the record");
+                            + " pattern, as in versions = \"*.<release>\"");
         }
         return List.of();
     }

@@ -27,15 +27,9 @@ import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.TenantSecrets;
 import dev.eventreceipts.WebServer;
-import dev.eventreceipts.core.cloudevent.CloudEventReader;
-import dev.eventreceipts.core.cloudevent.Delivery;
-import dev.eventreceipts.core.cloudevent.ValidEvent;
-import dev.eventreceipts.core.contract.ConsumerContract;
-import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.traffic.Traffic;
-import dev.eventreceipts.operations.compatibility.ContractDraft;
 import dev.eventreceipts.outbound.listener.StripeEvents;
 import jakarta.servlet.Filter;
 import jakarta.servlet.FilterChain;
@@ -56,7 +50,6 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -373,16 +366,9 @@ class WebhookIntegrationTests {
         stopWaitingForCopies();
         assertThat(ada.get("/incidents").text())
                 .contains("subscriptions@1 does not accept schema version 2025-03-31.basil from stripe");
-        ConsumerContract contract = running.bean(ContractRegistry.class)
-                .current()
-                .find("subscriptions@1")
-                .orElseThrow();
-        assertThat(running.bean(ContractDraft.class)
-                        .findMissingFields(contract, rejectedEvents())
-                        .get(0)
-                        .candidates()
-                        .get(0))
-                .hasToString("/data/object/items/data/0/current_period_end");
+        assertThat(consolePage("/console/incident?reason=schema-version-not-accepted&consumer=subscriptions@1"
+                        + "&producer=stripe&type=customer.subscription.updated&schemaVersion=2025-03-31.basil"))
+                .contains("paidUntil is missing here", "/data/object/items/data/0/current_period_end");
 
         CONTRACTS.write(
                 "subscriptions",
@@ -904,21 +890,12 @@ class WebhookIntegrationTests {
     }
 
     @Test
-    void draftForAProviderNamesItsApiVersion() throws Exception {
+    void pageOfAnUnhandledTypeNamesItsApiVersion() throws Exception {
         stripe("stripe", "whsec_new-secret", StripeEvents.invoice(id, StripeEvents.ACACIA, "sub_1"));
 
         assertThat(consolePage("/console/incident?reason=type-not-in-contract&producer=stripe&type=invoice.paid"
                         + "&schemaVersion=" + StripeEvents.ACACIA))
-                .contains("from: [stripe]", "types: [invoice.paid]", "name: \"*.acacia\"");
-    }
-
-    private List<ValidEvent> rejectedEvents() {
-        Delivery input = running.bean(RejectionRepository.class)
-                .findById(UUID.fromString(ada.get("/rejections?id=" + id).at("/items/0/id")))
-                .orElseThrow()
-                .delivery();
-        return List.of(
-                running.bean(CloudEventReader.class).read(input).events().get(0).event());
+                .contains("has the type invoice.paid and the version 2025-02-24.acacia");
     }
 
     @Test

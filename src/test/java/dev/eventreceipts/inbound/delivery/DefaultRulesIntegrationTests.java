@@ -95,7 +95,7 @@ class DefaultRulesIntegrationTests {
                         .get(
                                 "/console/incident?reason=schema-version-not-accepted&consumer=second&type=second&schemaVersion=1")
                         .text())
-                .contains("second does not accept schema version 1", "- version: 1");
+                .contains("second does not accept schema version 1", "Change the consumer");
     }
 
     @ParameterizedTest
@@ -138,17 +138,6 @@ class DefaultRulesIntegrationTests {
                     .get("/console/incidents/" + incident.path("id").asString());
             assertThat(page.status()).isEqualTo(200);
         }
-    }
-
-    @Test
-    void proposedConsumerAcceptsFurtherEventsWithoutAVersion() {
-        assertThat(send("unknown", "text/plain", "tick").reason()).isEqualTo("type-not-in-contract");
-
-        assertThat(running.client()
-                        .get("/console/incident?reason=type-not-in-contract&type=unknown&schemaVersion=1")
-                        .text())
-                .contains("types: [unknown]")
-                .doesNotContain("accepts:");
     }
 
     @Test

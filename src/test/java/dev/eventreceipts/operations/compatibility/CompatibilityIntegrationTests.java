@@ -19,7 +19,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.TestPropertySource;
-import org.springframework.web.util.HtmlUtils;
 
 /** A producer has renamed a field in schema version 3, and a contract is to follow. */
 class CompatibilityIntegrationTests {
@@ -168,38 +167,10 @@ class CompatibilityIntegrationTests {
         }
 
         @Test
-        void draftForANewConsumerIsAValidContract() {
-            String event = """
-                    {"specversion":"1.0","id":"%s","source":"urn:checkout:a","type":"com.example.refund.created",
-                    "subject":"r","data":{"schemaVersion":1,"amount":%s,"order":{"id":"order-104"}%s}}""";
+        void newConsumerWithoutATargetGetsAWarning() {
+            Response report = check("", "{ id: refunds, types: [com.example.refund.created] }");
 
-            receiver.post(
-                    "/events",
-                    Map.of("Content-Type", "application/cloudevents-batch+json"),
-                    "[" + event.formatted("a", 1, ",\"note\":\"late\"") + "," + event.formatted("b", 1.5, "") + "]");
-
-            String draft = draftOf("reason=type-not-in-contract&type=com.example.refund.created&schemaVersion=1");
-
-            assertThat(draft).contains("id: com-example-refund-created", "types: [com.example.refund.created]");
-            assertThat(check("", draft).at("/summary")).endsWith("its events are recorded and go nowhere.");
-        }
-
-        @Test
-        void draftForAConsumerAddsTheVersionAndAsksForTheMissingField() {
-            deliver(33, "state"); // Other tests send version 3 with the field to the same receiver.
-
-            String draft = draftOf("reason=schema-version-not-accepted&consumer=orders-projection@1&schemaVersion=33"
-                    + "&type=" + Receiver.TYPE);
-
-            assertThat(draft).contains("- version: 33", "# adapt: [{ field: status, pointer: /state }]");
-            String pasted = CONTRACT.replaceFirst("(?s)accepts:.*(?=\nreads:)", draft);
-            assertThat(check("", pasted).at("/verdict")).isEqualTo("still-rejects");
-        }
-
-        /** The lines that the page of an incident proposes. */
-        private String draftOf(String incident) {
-            String page = receiver.get("/console/incident?" + incident).text();
-            return HtmlUtils.htmlUnescape(page.replaceFirst("(?s).*id=\"fix\".*?<pre[^>]*>(.*?)</pre>.*", "$1"));
+            assertThat(report.at("/summary")).endsWith("its events are recorded and go nowhere.");
         }
 
         /** As {@code curl --data-binary} does it. */

@@ -422,7 +422,7 @@ class ListenerRegistryTests {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             Twice           | have the same id, a, and some event matches both
             UnknownProducer | there is no producer strip. Set event-receipts.producers.strip.secrets
-            NoVersions      | as in versions = "*.<release>". Or write versions = "*"
+            NoVersions      | as in versions = "*.<release>"
             Private         | Remove that modifier
             Later           | it returns before its work is done
             OtherParameter  | it has a parameter of the type java.util.Date. Use a record

@@ -48,7 +48,6 @@ class PayloadChangeIntegrationTests {
     private static final String DELETED = "customer.subscription.deleted";
     private static final String OLD_PLACE = "/data/object/current_period_end";
     private static final String NEW_PLACE = "/data/object/items/data/0/current_period_end";
-    private static final String AT = "@At({\"" + NEW_PLACE + "\", \"" + OLD_PLACE + "\"})";
 
     /** More than one page of a replay. */
     private static final List<String> IDS =
@@ -181,18 +180,12 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
-    void firstEventOfAnIncidentIsOneWarningWithWhatToWrite(CapturedOutput log) throws GeneralSecurityException {
+    void firstEventOfAnIncidentIsOneWarningThatNamesTheMethod(CapturedOutput log) throws GeneralSecurityException {
         String version = "2025-09-30.clover";
         shared.send(subscription(UPDATED, "sub_first", version));
         assertThat(awaitWarning(log, "evt_sub_first"))
-                .contains(
-                        "renew rejects",
-                        UPDATED,
-                        version,
-                        "Before.renew",
-                        "a new method",
-                        "versions = \"*.clover\"",
-                        AT);
+                .contains("renew rejects", UPDATED, version, "Before.renew")
+                .doesNotContain(NEW_PLACE);
 
         shared.send(subscription(UPDATED, "sub_second", version));
         shared.send(subscription(UPDATED, "sub_other", "2025-10-29.clover"));
@@ -221,19 +214,15 @@ class PayloadChangeIntegrationTests {
         shared.send(event.replace("%s", "number").replace(":\"active\"", ":7"));
         shared.send(subscription("odd\\u2028\\\"type", "sub_odd", BASIL));
 
-        assertThat(awaitWarning(log, "evt_sub_checked"))
-                .contains("the constructor of Active rejects")
-                .doesNotContain("write");
+        assertThat(awaitWarning(log, "evt_sub_checked")).contains("the constructor of Active rejects");
         assertThat(awaitWarning(log, "evt_sub_absent"))
-                .contains("write @JsonAlias on plan.product if the field has a new name, or @Nullable");
+                .contains("/plan/product")
+                .doesNotContain("@Nullable");
         assertThat(awaitWarning(log, "evt_sub_keyless"))
                 .contains("pause rejects")
                 .doesNotContain("@Nullable");
-        assertThat(awaitWarning(log, "evt_sub_number")).contains("must be a string", "allows this number");
-        assertThat(awaitLine(log, "INFO", "evt_sub_odd"))
-                .contains("No consumer subscribes to", "(odd?\"type, ")
-                .contains(
-                        "@WebhookListener(id = \"odd-type\", from = \"stripe\", type = \"odd\\u2028\\\"type\", versions = \"*.basil\")");
+        assertThat(awaitWarning(log, "evt_sub_number")).contains("must be a string");
+        assertThat(awaitLine(log, "INFO", "evt_sub_odd")).contains("No consumer subscribes to", "(odd?\"type, ");
         assertThat(log).doesNotContain("cus_secret");
     }
 
@@ -250,7 +239,7 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
-    void warningForAContractFileIsYamlAndItsEventsWaitForAPerson(CapturedOutput log, @TempDir Path directory)
+    void warningForAContractFileNamesItAndItsEventsWaitForAPerson(CapturedOutput log, @TempDir Path directory)
             throws IOException, GeneralSecurityException {
         Path contracts = Files.createDirectory(directory.resolve("contracts"));
         Files.writeString(contracts.resolve("report.yaml"), """
@@ -266,15 +255,12 @@ class PayloadChangeIntegrationTests {
             eventually(() -> log.getOut().contains("report rejects"));
             try (WebClient browser = new WebClient()) {
                 HtmlPage page = old.open(browser, incident("schema-version-not-accepted", "report", UPDATED));
-                assertThat(text(page, "#fix pre"))
-                        .containsPattern("(?s)accepts:.*acacia.*basil.*adapt:.*" + NEW_PLACE)
-                        .doesNotContain("result-version");
+                assertThat(text(page, "#fix")).contains("report.yaml").doesNotContain("@At");
             }
         }
         assertThat(log)
-                .contains(
-                        "report.yaml, write { version: 0, name: \"*.basil\" } under accepts (the long form of versions)")
-                .contains("adapt: [{ field: end, pointer: " + NEW_PLACE + " }]");
+                .containsPattern("The consumer is declared in .*report.yaml")
+                .doesNotContain("adapt:");
 
         try (Deployment next = new Deployment(h2, After.class, "event-receipts.contracts=" + contracts)) {
             eventually(() -> rows(next).size() == 1);
@@ -284,7 +270,7 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
-    void consoleShowsWhatChangedThenTheAnnotationsThenReplay() throws IOException, GeneralSecurityException {
+    void consoleShowsWhatChangedThenTheMethodThenReplay() throws IOException, GeneralSecurityException {
         shared.send(subscription(UPDATED, "sub_old", ACACIA));
         assertThat(shared.send(subscription(UPDATED, "sub_1", BASIL)).reason())
                 .isEqualTo("schema-version-not-accepted");
@@ -295,9 +281,9 @@ class PayloadChangeIntegrationTests {
                     .containsSubsequence(
                             "See what changed",
                             OLD_PLACE,
+                            NEW_PLACE,
                             "Before.renew",
-                            "versions = \"*.basil\") // on a new method",
-                            AT,
+                            "Write a second method",
                             "Replay 1 event");
             assertThat(text(shared.open(browser, "/consumer?id=renew"), "#listener"))
                     .contains("Before.renew");
@@ -305,26 +291,24 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
-    void listenerThatAcceptsTheVersionNeedsOnlyTheNewLocation() throws IOException, GeneralSecurityException {
+    void missingFieldOfAnAcceptedVersionIsMarked() throws IOException, GeneralSecurityException {
         String type = "customer.subscription.paused";
         shared.send(subscription(type, "sub_4", BASIL));
 
         try (WebClient browser = new WebClient()) {
             HtmlPage page = shared.open(browser, incident("missing-data-currentPeriodEnd", "pause", type));
-            assertThat(text(page, "#fix pre")).isEqualTo(AT + " // on the component currentPeriodEnd");
+            assertThat(text(page, ".diff .missing")).contains(OLD_PLACE, "currentPeriodEnd is missing here");
         }
     }
 
     @Test
-    void consoleProposesAListenerForAnUnhandledType() throws IOException, GeneralSecurityException {
+    void consoleAsksForAListenerForAnUnhandledType() throws IOException, GeneralSecurityException {
         shared.send(subscription(DELETED, "sub_9", BASIL));
 
         try (WebClient browser = new WebClient()) {
             HtmlPage page = shared.open(browser, incident("type-not-in-contract", "", DELETED));
 
-            assertThat(text(page, "#fix"))
-                    .contains("id = \"customer-subscription-deleted\", from = \"stripe\"")
-                    .contains("type = \"" + DELETED + "\", versions = \"*.basil\"");
+            assertThat(text(page, "#fix")).contains("@WebhookListener", DELETED, BASIL);
         }
     }
 
