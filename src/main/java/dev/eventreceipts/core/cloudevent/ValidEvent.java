@@ -62,36 +62,6 @@ public record ValidEvent(
     private static final Pattern OFFSET_TOO_LARGE = Pattern.compile(".*[+-](18:(?!00)|19:|2.:)..");
     private static final Pattern BEYOND_NANOSECONDS = Pattern.compile("(?<=\\.\\d{9})\\d+");
 
-    /** An event whose version, if it has one, comes from its data or from a provider's definition. */
-    public ValidEvent(
-            String id,
-            String source,
-            String type,
-            @Nullable String subject,
-            @Nullable String time,
-            @Nullable String dataschema,
-            @Nullable String datacontenttype,
-            Map<String, Object> extensions,
-            byte @Nullable [] data,
-            JsonNode json,
-            @Nullable JsonNode schemaVersion,
-            byte @Nullable [] recordKey) {
-        this(
-                id,
-                source,
-                type,
-                subject,
-                time,
-                dataschema,
-                datacontenttype,
-                extensions,
-                data,
-                json,
-                schemaVersion,
-                false,
-                recordKey);
-    }
-
     /** Whether a schema version that is written as a string is a number, and not a name. */
     public static boolean isVersionNumber(String version) {
         return VERSION_NUMBER.matcher(version).matches();

@@ -2,8 +2,18 @@ package dev.eventreceipts.core.contract;
 
 import dev.eventreceipts.core.cloudevent.StrictJson;
 import java.math.BigDecimal;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.Optional;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.common.Anchor;
+import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.CollectionEndEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -70,6 +80,7 @@ final class SchemaParser {
                 .setMaxAliasesForCollections(Integer.MAX_VALUE)
                 .build();
         try {
+            rejectCircularAliases(new Parse(settings).parseString(text));
             return new Compose(settings)
                     .composeString(text)
                     .map(node -> new SchemaParser(100_000 + text.length()).toJson(node, 0))
@@ -78,11 +89,26 @@ final class SchemaParser {
             String place = e.getProblemMark()
                     .map(mark -> place(path, mark.getLine() + 1, mark.getColumn() + 1))
                     .orElse(path);
-            throw SchemaFile.unusable(place, e.getProblem() + ". Correct the YAML");
+            String problem = (Objects.toString(e.getContext(), "") + " " + e.getProblem()).strip();
+            throw SchemaFile.unusable(place, problem + ". Correct the YAML");
         } catch (YamlEngineException e) {
             throw SchemaFile.unusable(path, e.getMessage() + ". Correct the YAML");
         } catch (RuntimeException | StackOverflowError e) { // A file that nobody uses must not stop the others.
             throw SchemaFile.unusable(path, "the YAML cannot be read. Convert the file to JSON");
+        }
+    }
+
+    /** Runs before the library builds its tree, because it would never finish merging a mapping into itself. */
+    private static void rejectCircularAliases(Iterable<Event> events) {
+        Deque<Optional<Anchor>> enclosing = new ArrayDeque<>();
+        for (Event event : events) {
+            if (event instanceof CollectionStartEvent start) {
+                enclosing.push(start.getAnchor());
+            } else if (event instanceof CollectionEndEvent) {
+                enclosing.pop();
+            } else if (event instanceof AliasEvent alias && enclosing.contains(alias.getAnchor())) {
+                throw new YamlEngineException("*" + alias.getAlias() + " contains itself, which only a $ref may do");
+            }
         }
     }
 
@@ -92,7 +118,7 @@ final class SchemaParser {
 
     private JsonNode toJson(Node node, int depth) {
         if (--budget < 0 || depth > MAX_DEPTH) {
-            throw new YamlEngineException("aliases repeat too much or contain themselves, which only $ref may do");
+            throw new YamlEngineException("aliases repeat too much, or values are nested too deeply");
         }
         if (node instanceof SequenceNode sequence) {
             ArrayNode array = JSON.arrayNode();

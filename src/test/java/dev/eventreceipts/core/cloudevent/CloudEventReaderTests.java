@@ -53,6 +53,7 @@ class CloudEventReaderTests {
                         null,
                         event.json(),
                         null,
+                        false,
                         null));
         assertThat(event.data()).asString().isEqualTo(Deliveries.DATA);
         assertThat(event.schemaVersion()).hasToString("1");

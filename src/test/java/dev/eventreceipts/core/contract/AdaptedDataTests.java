@@ -133,6 +133,18 @@ class AdaptedDataTests {
 
     private static ValidEvent event(String mediaType, byte[] data, JsonNode json) {
         return new ValidEvent(
-                "1", "urn:a", "paid", null, null, null, mediaType, Map.of(), data, json, JsonValues.parse("1"), null);
+                "1",
+                "urn:a",
+                "paid",
+                null,
+                null,
+                null,
+                mediaType,
+                Map.of(),
+                data,
+                json,
+                JsonValues.parse("1"),
+                false,
+                null);
     }
 }

@@ -225,7 +225,8 @@ class AvroSchemaTests {
                 accepts: [{ version: 1, avro: [money.avsc, order.avsc], avro-id: 1 }]
                 """).read(texts);
 
-        assertThat(Objects.requireNonNull(contract.acceptedVersions().get(0).avro()).read(new byte[] {14}, 0))
+        assertThat(Objects.requireNonNull(contract.acceptedVersions().get(0).avro())
+                        .read(new byte[] {14}, 0))
                 .hasToString("{\"total\":{\"euro-cents\":7}}");
         assertThat(new ContractYaml("", contract.toYaml()).read(texts)).isEqualTo(contract);
         assertThatThrownBy(() -> schema(texts.text("order.avsc"))).hasMessageContaining("my-shop.Money");

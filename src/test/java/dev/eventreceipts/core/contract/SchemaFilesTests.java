@@ -7,10 +7,12 @@ import dev.eventreceipts.core.cloudevent.Violation;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Schemas that consist of several files, or of a part of one. */
+@Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SchemaFilesTests {
 
     private static final String ASYNC_API = """
@@ -131,7 +133,7 @@ class SchemaFilesTests {
     @CsvSource(delimiter = '|', textBlock = """
             {type: [a}          | n.yaml, line 1, column 10:
             {a: 1, a: 2}        | n.yaml: the key in line 1 is repeated
-            &self {not: *self}  | n.yaml: aliases repeat too much
+            &self {<<: *self}   | n.yaml: *self contains itself
             {minimum: low}      | n.yaml#/minimum: this is not valid in draft 2020-12 (string found, number expected)
             """)
     void mistakeInAReferencedFileIsReportedThere(String text, String message) {

@@ -132,6 +132,7 @@ class SeveralDocumentsTests {
                 null,
                 JsonValues.parse("{\"cents\":150,\"euros\":1.5}"),
                 version == null ? null : JsonValues.parse(version),
+                false,
                 null);
     }
 }

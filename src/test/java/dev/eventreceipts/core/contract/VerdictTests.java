@@ -313,6 +313,7 @@ class VerdictTests {
                 null,
                 JsonValues.parse(data),
                 version == null ? null : JsonValues.parse(version),
+                false,
                 null);
     }
 }

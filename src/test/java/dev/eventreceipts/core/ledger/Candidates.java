@@ -100,6 +100,7 @@ final class Candidates {
                 data.getBytes(StandardCharsets.UTF_8),
                 json,
                 json.get("schemaVersion"),
+                false,
                 null);
     }
 }

@@ -123,7 +123,8 @@ class FileContractSourceTests {
         assertThat(contracts.current().find("shipping@1")).isEmpty();
         contracts.reloadIfChanged();
 
-        assertThat(contracts.current().find("orders@1").orElseThrow().acceptedVersions()).hasSize(2);
+        assertThat(contracts.current().find("orders@1").orElseThrow().acceptedVersions())
+                .hasSize(2);
         assertThat(contracts.current().all())
                 .extracting(ConsumerContract::id)
                 .containsExactly("orders@1", "shipping@1");
@@ -240,7 +241,8 @@ class FileContractSourceTests {
     }
 
     private static @Nullable String schemaText(LocalContractRegistry contracts) {
-        JsonSchema schema = contracts.current().all().get(0).acceptedVersions().get(0).schema();
+        JsonSchema schema =
+                contracts.current().all().get(0).acceptedVersions().get(0).schema();
         return schema == null ? null : schema.files().get("order.json");
     }
 
@@ -253,7 +255,8 @@ class FileContractSourceTests {
         FileContractSource files = files();
         String candidate = ORDERS.replace("version: 1 }", "version: 1, schema: %s }");
 
-        assertThat(parse(files, candidate.formatted("order.json")).acceptedVersions()).hasSize(1);
+        assertThat(parse(files, candidate.formatted("order.json")).acceptedVersions())
+                .hasSize(1);
         for (Object other : List.of(elsewhere, directory.relativize(elsewhere), "none.json", "orders.yaml/..")) {
             assertThatExceptionOfType(InvalidContractException.class)
                     .isThrownBy(() -> parse(files, candidate.formatted(other)))

@@ -174,7 +174,7 @@ class SharedContractsIntegrationTests {
 
         assertThat(log)
                 .containsOnlyOnce("unchecked has accepted an event as version 1")
-                .contains("its dataschema, urn:cents", "Declare the dataschema of version 1");
+                .contains("urn:cents", "Declare the dataschema of version 1");
     }
 
     @Test

@@ -100,13 +100,15 @@ class DefaultRulesIntegrationTests {
 
     @ParameterizedTest
     @ValueSource(strings = {"2", "\"2.0\"", "\"1\"", "1.5", "true", "{\"major\":2}"})
-    void versionThatIsNotAcceptedGetsAdviceThatWorks(String version) {
+    void unknownVersionIsRejectedWithoutTheAdviceToAcceptAll(String version) {
         String data = "{\"schemaVersion\":%s}".formatted(version);
 
         Response response = send("plain", "application/json", data);
 
         assertThat(response.line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
-        assertThat(response.at("/detail")).contains("versions: [\"*\"]");
+        assertThat(response.at("/detail"))
+                .contains("accepts only schema version 1")
+                .doesNotContain("\"*\"");
         assertThat(send("any", "application/json", data).status()).isEqualTo(201);
     }
 

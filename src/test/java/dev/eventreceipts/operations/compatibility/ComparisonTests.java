@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.compatibility;
 
+import dev.eventreceipts.core.contract.ContractYaml;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.core.cloudevent.ValidEvent;
@@ -29,9 +30,6 @@ class ComparisonTests {
               - { field: status, type: string }
             """;
 
-    private static final YAMLMapper YAML = YAMLMapper.builder()
-            .propertyNamingStrategy(PropertyNamingStrategies.KEBAB_CASE)
-            .build();
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -101,13 +99,9 @@ class ComparisonTests {
         String avro = """
                 {"type": "record", "name": "Order", "fields": [{"name": "total", "type":
                   {"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": %s}}]}""";
-        InjectableValues.Std schemas = new InjectableValues.Std()
-                .addValue("schemas", (UnaryOperator<String>) location -> avro.formatted(location.charAt(0)));
-        ConsumerContract candidate = YAML.readerFor(ConsumerContract.class)
-                .with(schemas)
-                .readValue(ORDERS.replace(
+        ConsumerContract candidate = new ContractYaml("", ORDERS.replace(
                         "{ version: 1 }, { version: 2 }",
-                        "{ version: 1, avro: 2.avsc, avro-id: 7 }, { version: 2, avro: 4.avsc, avro-id: 8 }"));
+                        "{ version: 1, avro: 2.avsc, avro-id: 7 }, { version: 2, avro: 4.avsc, avro-id: 8 }")).read(location -> avro.formatted(location.charAt(0)));
 
         assertThat(new Comparison(candidate, contract()).report().summary())
                 .endsWith("In version 2, /total is a decimal with scale 4, not a decimal with scale 2 as before.");
@@ -159,7 +153,7 @@ class ComparisonTests {
     }
 
     private static ConsumerContract read(String yaml) {
-        return YAML.readValue(yaml, ConsumerContract.class);
+        return new ContractYaml("", yaml).read(location -> "{}");
     }
 
     private static ValidEvent event(String id, int schemaVersion, String data) {
@@ -176,6 +170,7 @@ class ComparisonTests {
                 new byte[0],
                 json,
                 JsonNodeFactory.instance.numberNode(schemaVersion),
+                false,
                 null);
     }
 }

@@ -330,7 +330,7 @@ class ListenerAnnotationsTests {
     private static ValidEvent event(String body) {
         var data = JsonValues.parse(body);
         return new ValidEvent(
-                "1", "urn:a", "a", null, null, null, null, Map.of(), null, data, JsonValues.parse("1"), null);
+                "1", "urn:a", "a", null, null, null, null, Map.of(), null, data, JsonValues.parse("1"), false, null);
     }
 
     private Listener find(Object bean) {

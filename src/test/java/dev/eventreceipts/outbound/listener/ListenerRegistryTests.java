@@ -203,7 +203,7 @@ class ListenerRegistryTests {
         var body = JsonValues.parse("{\"livemode\":%s,\"data\":{\"object\":{%s}}}".formatted(isLive, members));
         var named = JsonValues.parse('"' + version + '"');
         var event = new ValidEvent(
-                "evt_1", "urn:a", "invoice.paid", null, null, null, null, Map.of(), null, body, named, null);
+                "evt_1", "urn:a", "invoice.paid", null, null, null, null, Map.of(), null, body, named, false, null);
         Receipt old = TestReceipts.of("book", Map.of("total", 1));
         var receipt = new ImmutableReceipt(
                 old.id(),
@@ -292,6 +292,7 @@ class ListenerRegistryTests {
                         null,
                         JsonValues.parse(data),
                         null,
+                        false,
                         null));
     }
 

@@ -520,7 +520,7 @@ class OrdinaryTypesTests {
     private static ValidEvent event(String data) {
         JsonNode json = JsonValues.parse(data.replace('\'', '"'));
         return new ValidEvent(
-                "1", "urn:a", "a", null, null, null, null, Map.of(), null, json, JsonValues.parse("1"), null);
+                "1", "urn:a", "a", null, null, null, null, Map.of(), null, json, JsonValues.parse("1"), false, null);
     }
 
     private Listener find(Object bean, String... producers) {

@@ -380,6 +380,7 @@ class RecordBindingTests {
                 null,
                 JsonValues.parse(body),
                 JsonValues.parse("1"),
+                false,
                 null));
     }
 }

@@ -299,7 +299,7 @@ class SeveralMethodsTests {
             SameVersion    | [stock.counted] in versions [1, 2]
             AnyVersion     | some event matches both
             TypePrefix     | some event matches both
-            OtherCondition | a different when is not enough
+            OtherCondition | a different when or dataschema is not enough
             OtherProducer  | but differ in from
             NoKey          | but differ in key
             OtherOrder     | but differ in order
@@ -383,6 +383,7 @@ class SeveralMethodsTests {
                 null,
                 json,
                 json.get("schemaVersion"),
+                false,
                 null);
     }
 

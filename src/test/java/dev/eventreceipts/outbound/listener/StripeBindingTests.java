@@ -136,7 +136,8 @@ class StripeBindingTests {
         JsonNode body = JsonValues.parse("{\"id\": \"evt_1\", %s \"data\": {\"object\": %s}}"
                 .formatted(version == null ? "" : "\"api_version\": \"" + version + "\",", object));
         JsonNode named = version == null ? JsonValues.parse("1") : body.get("api_version");
-        var event = new ValidEvent("evt_1", "urn:a", "a", null, null, null, null, Map.of(), null, body, named, null);
+        var event =
+                new ValidEvent("evt_1", "urn:a", "a", null, null, null, null, Map.of(), null, body, named, false, null);
         var receipt = new ImmutableReceipt(
                 UUID.randomUUID(),
                 "fulfil",
