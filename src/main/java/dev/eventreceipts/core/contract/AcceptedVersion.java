@@ -222,7 +222,8 @@ public record AcceptedVersion(
 
     Violation dataschemaMismatch(String consumer) {
         String detail =
-                "For schema version %s, %s accepts only the dataschema %s.".formatted(label(), consumer, dataschema);
+                "For schema version %s, %s accepts only the dataschema %s. For a new dataschema, add another version."
+                        .formatted(label(), consumer, dataschema);
         return new Violation(Reason.DATASCHEMA_MISMATCH, detail);
     }
 

@@ -87,15 +87,16 @@ public final class AdaptedData {
     }
 
     /**
-     * Whether a default may be written at this location. A default must neither replace a value other than null nor add
-     * an item to a list.
+     * Whether a default may be written at this location. A default must neither replace a parent other than null nor
+     * add an item to a list. It does replace a value at the location itself, which exists only if an adapter says that
+     * this version has the field elsewhere.
      */
     private static boolean canInsertDefault(JsonNode data, JsonPointer place) {
         JsonPointer existing = place;
         while (data.at(existing).isMissingNode()) {
             existing = existing.head();
         }
-        return data.at(existing).isNull() || (data.at(existing).isObject() && !existing.equals(place));
+        return data.at(existing).isNull() || data.at(existing).isObject() || existing.equals(place);
     }
 
     /** Returns the node with the value at this place. It creates missing parent objects and lists. */

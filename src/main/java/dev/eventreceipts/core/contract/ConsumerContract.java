@@ -168,6 +168,16 @@ public record ConsumerContract(
                 && match.version().equals(ValidEvent.FIRST_VERSION);
     }
 
+    /**
+     * Whether this contract would read an event as version 1, although another revision has identified another version
+     * by the event's {@code dataschema}. That happens after a rollback, and on an old instance during a rollout.
+     *
+     * @param recordedVersion the schema version in the event's receipt
+     */
+    public boolean mistakesVersion(ValidEvent event, long recordedVersion) {
+        return recordedVersion != AcceptedVersion.FIRST.version() && overlooksDataschema(event);
+    }
+
     private VersionMatch matchVersion(ValidEvent event) {
         return VersionMatch.find(event, acceptedVersions(event.type()));
     }

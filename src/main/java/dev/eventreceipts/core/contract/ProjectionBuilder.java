@@ -104,7 +104,7 @@ final class ProjectionBuilder {
             readDefault(field, pointer);
         } else if (adapter != null && !adapter.values().isEmpty()) {
             readMappedValue(field, pointer, given, adapter);
-        } else if (adapter != null && adapter.multiply() != null && !given.isNull()) {
+        } else if (adapter != null && adapter.multiply() != null && !isAllowedNull(field, given)) {
             readMultipliedValue(field, pointer, given, adapter);
         } else if (isStorable(given) && field.allows(given, version)) {
             fields.put(field.name(), new Found(given, pointer));
@@ -114,6 +114,10 @@ final class ProjectionBuilder {
         } else {
             rejectValue(field, pointer, given, field.expectation(version));
         }
+    }
+
+    private boolean isAllowedNull(Field field, JsonNode given) {
+        return given.isNull() && field.allows(given, version);
     }
 
     private void readMappedValue(Field field, JsonPointer pointer, JsonNode given, Adapter adapter) {

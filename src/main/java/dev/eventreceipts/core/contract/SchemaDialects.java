@@ -17,6 +17,7 @@ import com.networknt.schema.path.NodePath;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
 /** Configures the library's keywords and formats for each draft, with the same protection against hostile data. */
@@ -52,6 +53,8 @@ final class SchemaDialects {
     /** A definition is compiled only if it is referred to, and encoded content is never decoded. */
     private static final List<String> NOT_VALIDATING =
             List.of("definitions", "$defs", "contentEncoding", "contentMediaType");
+
+    private static final Pattern TOP_LEVEL_DOMAIN = Pattern.compile("\\.[a-zA-Z][a-zA-Z0-9]*\\z");
 
     private SchemaDialects() {}
 
@@ -129,11 +132,17 @@ final class SchemaDialects {
                     ValidationBudget.spend((long) value.length() * value.length());
                     return SchemaPattern.isValid(value);
                 }
+                ValidationBudget.spendOnLinearScan(value);
                 return (value.length() <= MAX_SHORT_LENGTH || LONG_FORMATS.contains(getName()))
-                        && format.matches(execution, context, value);
+                        && format.matches(execution, context, withPublicDomain(value));
             } catch (StackOverflowError e) {
                 throw new ValidationBudget.ExceededException();
             }
+        }
+
+        /** The library knows only public top-level domains, but {@code ada@corp.internal} is a valid address too. */
+        private String withPublicDomain(String value) {
+            return getName().endsWith("email") ? TOP_LEVEL_DOMAIN.matcher(value).replaceFirst(".com") : value;
         }
     }
 }

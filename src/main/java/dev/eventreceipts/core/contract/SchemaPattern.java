@@ -50,7 +50,10 @@ final class SchemaPattern {
         String translated = translate(regex);
         try {
             var linear = com.google.re2j.Pattern.compile(translated);
-            return text -> linear.matcher(text).find();
+            return text -> {
+                ValidationBudget.spendOnLinearScan(text);
+                return linear.matcher(text).find();
+            };
         } catch (com.google.re2j.PatternSyntaxException unsupported) {
             Pattern backtracking = Pattern.compile(translated);
             return text -> {

@@ -38,6 +38,11 @@ final class ValidationBudget {
         }
     }
 
+    /** A linear check counts a tenth, so that a large value passes unless recursive references check it many times. */
+    static void spendOnLinearScan(String text) {
+        spend(text.length() / 10);
+    }
+
     static void spend(long steps) {
         ValidationBudget budget = CURRENT.get();
         budget.remaining -= steps;

@@ -1,9 +1,10 @@
 package dev.eventreceipts.operations.replay;
 
+import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.EventOutcome;
-import dev.eventreceipts.core.ledger.RecordedEvent;
+import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.Revision;
 import dev.eventreceipts.outbound.outbox.DecisionService;
@@ -87,17 +88,17 @@ class UnfitMessageRetrier {
     private List<UUID> findFitting(List<OutboxMessage> page, ConsumerContract declared) {
         ConsumerContract active = contracts.current().find(declared.id()).orElse(declared);
         return page.stream()
-                .filter(message -> {
-                    RecordedEvent event = message.receipt().event();
-                    return !event.dataRemoved() && fits(event, declared) && fits(event, active);
-                })
+                .filter(message -> !message.receipt().event().dataRemoved())
+                .filter(message -> fits(message.receipt(), declared) && fits(message.receipt(), active))
                 .map(OutboxMessage::id)
                 .toList();
     }
 
-    private static boolean fits(RecordedEvent event, ConsumerContract contract) {
-        return contract.subscribesTo(event.type(), event.producer())
-                && contract.verdict(event.toValidEvent()) instanceof Verdict.Accepted accepted
+    private static boolean fits(StoredReceipt receipt, ConsumerContract contract) {
+        ValidEvent event = receipt.event().toValidEvent();
+        return contract.subscribesTo(event.type(), receipt.event().producer())
+                && !contract.mistakesVersion(event, receipt.schemaVersion())
+                && contract.verdict(event) instanceof Verdict.Accepted accepted
                 && accepted.filteredBy() == null;
     }
 }

@@ -169,6 +169,10 @@ final class Listener implements Handler {
         if (!contract.subscribesTo(event.type(), receipt.producer())) {
             throw new NonRetryableEventException(name() + " no longer subscribes to this type from this producer.");
         }
+        if (contract.mistakesVersion(event, receipt.schemaVersion())) {
+            throw new NonRetryableEventException(
+                    name() + " has no method for the dataschema with which this event was recorded.");
+        }
         Verdict verdict = contract.verdict(event);
         if (verdict instanceof Verdict.Rejected rejected) {
             throw new NonRetryableEventException(rejected.violations().get(0).detail());

@@ -306,7 +306,10 @@ public record TargetProperties(@DefaultValue Map<String, TargetSettings> targets
             if (send == Body.ORIGINAL) {
                 return original;
             }
-            ConsumerContract contract = contracts.find(message.consumer()).orElse(null);
+            ConsumerContract contract = contracts
+                    .find(message.consumer())
+                    .filter(active -> !active.mistakesVersion(original, receipt.schemaVersion()))
+                    .orElse(null);
             return AdaptedData.adapt(original, contract, receipt.projection(), receipt.adaptations());
         }
 

@@ -108,6 +108,12 @@ class AdaptedDataTests {
     }
 
     @Test
+    void defaultOfAMovedFieldReplacesWhatIsAtItsFormerPlace() {
+        assertThat(send(MULTIPLYING.formatted("100, pointer: /euros", "integer, default: 0"), "{\"f\":12}"))
+                .isEqualTo("{\"f\":0}");
+    }
+
+    @Test
     void avroStaysAsItIs() {
         ValidEvent event = event("avro/binary", new byte[] {0, 0, 0, 0, 7}, MissingNode.getInstance());
 

@@ -189,7 +189,14 @@ class JsonSchemaTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"made-up, a", "phone, a", "duration, PT1.5S", "regex, ((a{1000}){1000}){1000}"})
+    @CsvSource({
+        "made-up, a",
+        "phone, a",
+        "email, ada@corp.internal",
+        "idn-email, ada@shop.test",
+        "duration, PT1.5S",
+        "regex, ((a{1000}){1000}){1000}"
+    })
     void validValuesAndUnknownFormatsPass(String format, String value) {
         assertThat(violations("{\"format\":\"%s\"}".formatted(format), '"' + value + '"'))
                 .isEmpty();
@@ -261,6 +268,14 @@ class JsonSchemaTests {
                 {"type": "array", "oneOf": [{"items": {"$ref": "#"}}, {"items": {"$ref": "#"}, "minItems": 2}]}""";
 
         assertTooMuchWork(schema, "[".repeat(60) + "1" + "]".repeat(60));
+    }
+
+    @Test
+    void longValueIsNotMatchedAgainAndAgain() {
+        String schema = """
+                {"pattern": "^b", "allOf": [{"items": {"$ref": "#"}}, {"items": {"$ref": "#"}}]}""";
+
+        assertTooMuchWork(schema, "[".repeat(12) + '"' + "a".repeat(50_000) + '"' + "]".repeat(12));
     }
 
     private static void assertTooMuchWork(String schema, String data) {

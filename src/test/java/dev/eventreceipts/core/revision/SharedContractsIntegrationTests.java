@@ -118,7 +118,7 @@ class SharedContractsIntegrationTests {
     }
 
     @Test
-    void instanceWithoutTheFileMultipliesOnceInAReplayAndInAResend() throws IOException {
+    void instanceWithoutTheFileMultipliesOnceInAReplayAndAfterARollback() throws IOException {
         String database = PostgresServer.newDatabase();
         String cents = """
                 id: books
@@ -126,7 +126,8 @@ class SharedContractsIntegrationTests {
                 reads: [{ field: amount, type: integer }]
                 deliver-to: billing
                 """;
-        String euros = cents + "accepts: [{ version: 2, adapt: [{ field: amount, multiply: 100 }] }]";
+        String euros =
+                cents + "accepts: [{ version: 2, dataschema: 'urn:euros', adapt: [{ field: amount, multiply: 100 }] }]";
         List<String> bodies = new CopyOnWriteArrayList<>();
         try (WebServer billing = new WebServer(exchange -> {
                     bodies.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
@@ -140,24 +141,26 @@ class SharedContractsIntegrationTests {
                         "--event-receipts.targets.billing.idempotent=true")) {
             Map<String, String> json = Map.of("Content-Type", "application/json");
             Map<String, String> headers = Receiver.headers(Receiver.newId());
-            headers.put("ce-type", "books");
+            headers.putAll(Map.of("ce-type", "books", "ce-dataschema", "urn:euros"));
             Receiver client = withFile.client;
-            String rejection = client.post("/events", headers, "{\"schemaVersion\":2,\"amount\":1.50}")
-                    .at("/rejection");
+            String rejection =
+                    client.post("/events", headers, "{\"amount\":13}").at("/rejection");
 
             withFile.declare("first", cents + "---\n" + euros);
             String message = "/messages/"
                     + client.post(rejection + "/replay", json, "{}").at("/receipts/0/id");
             await().atMost(TIMEOUT)
                     .until(() -> client.get(message).at("/outcome").equals("delivered"));
+            assertThat(withTarget.client.get("/consumers/books").at("/parts/1/accepts/0/adapt/0/multiply"))
+                    .isEqualTo("100");
+
+            withFile.declare("first", cents);
             assertThat(client.post(message + "/resend", json, "{\"reason\":\"lost\",\"processAgain\":true}")
                             .status())
                     .isEqualTo(200);
 
             await().atMost(TIMEOUT).until(() -> bodies.size() == 2);
-            assertThat(bodies).containsOnly("{\"schemaVersion\":2,\"amount\":150}");
-            assertThat(withTarget.client.get("/consumers/books").at("/parts/1/accepts/0/adapt/0/multiply"))
-                    .isEqualTo("100");
+            assertThat(bodies).containsOnly("{\"amount\":1300}");
         }
     }
 

@@ -1,23 +1,19 @@
 package dev.eventreceipts.operations.compatibility;
 
-import dev.eventreceipts.core.contract.ContractYaml;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.operations.compatibility.CompatibilityReport.Result;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import tools.jackson.databind.InjectableValues;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.dataformat.yaml.YAMLMapper;
 
 class ComparisonTests {
 
@@ -29,7 +25,6 @@ class ComparisonTests {
             reads:
               - { field: status, type: string }
             """;
-
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -99,9 +94,12 @@ class ComparisonTests {
         String avro = """
                 {"type": "record", "name": "Order", "fields": [{"name": "total", "type":
                   {"type": "bytes", "logicalType": "decimal", "precision": 9, "scale": %s}}]}""";
-        ConsumerContract candidate = new ContractYaml("", ORDERS.replace(
-                        "{ version: 1 }, { version: 2 }",
-                        "{ version: 1, avro: 2.avsc, avro-id: 7 }, { version: 2, avro: 4.avsc, avro-id: 8 }")).read(location -> avro.formatted(location.charAt(0)));
+        ConsumerContract candidate = new ContractYaml(
+                        "",
+                        ORDERS.replace(
+                                "{ version: 1 }, { version: 2 }",
+                                "{ version: 1, avro: 2.avsc, avro-id: 7 }, { version: 2, avro: 4.avsc, avro-id: 8 }"))
+                .read(location -> avro.formatted(location.charAt(0)));
 
         assertThat(new Comparison(candidate, contract()).report().summary())
                 .endsWith("In version 2, /total is a decimal with scale 4, not a decimal with scale 2 as before.");

@@ -13,15 +13,18 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.ledger.ImmutableReceipt;
 import dev.eventreceipts.core.producer.TestProducers;
 import dev.eventreceipts.core.revision.Declaration;
 import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import dev.eventreceipts.test.TestReceipts;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -141,6 +144,30 @@ class SeveralMethodsTests {
 
         assertThat(describe(stored.verdict(event("counted", "urn:counted:3", "{'sku':'a','count':1}"))))
                 .contains("accepts only the dataschema urn:counted:1");
+    }
+
+    @Test
+    void olderReleaseDoesNotReadAnEventOfANewDataschemaAsVersion1() {
+        var receipt = new ImmutableReceipt(
+                UUID.randomUUID(),
+                "stock",
+                "urn:a",
+                "1",
+                "counted",
+                null,
+                null,
+                2,
+                null,
+                1,
+                JsonValues.parse("{}"),
+                Instant.EPOCH,
+                false,
+                1);
+        var input = new Handler.Input(receipt, event("counted", "urn:counted:2", "{}"));
+
+        assertThatExceptionOfType(NonRetryableEventException.class)
+                .isThrownBy(() -> findOnly(new OnlyBody()).prepare(List.of(input)))
+                .withMessageContaining("has no method for the dataschema");
     }
 
     static class DataschemaOfTwoVersions {
