@@ -133,7 +133,7 @@ class SharedContractsIntegrationTests {
                     bodies.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
                     WebServer.answer(204).handle(exchange);
                 });
-                Node withFile = new Node(database, cents);
+                Node withFile = new Node(database, cents + "accepts: [{ version: 1, dataschema: 'urn:cents' }]");
                 Node withTarget = new Node(
                         database,
                         contract("other", 1),
