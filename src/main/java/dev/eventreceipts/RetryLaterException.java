@@ -6,16 +6,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown by a {@linkplain WebhookListener listener} or an {@link EventHandler} to signal that another system is busy,
- * for example because it has answered 429.
+ * Thrown by a {@linkplain WebhookListener listener} or an {@link EventHandler} to postpone one event, for example
+ * because its tenant has reached a rate limit, or because it needs a row that another event has yet to create. The
+ * listener's other events go on. To hold them back too, throw {@link RateLimitedException}.
  *
  * <p>The transaction is rolled back, and the event waits for the given time instead of its usual backoff. A restart may
- * shorten the wait. If the method takes lists, all events of the call wait. After five such calls in a row, an instance
- * holds the other events back, and only probes from time to time whether the system accepts calls again.
+ * shorten the wait. If the method takes lists, the events of the call are at once passed to it one by one, so that only
+ * those wait for which it throws again.
  *
  * <p>The exception has the same effect if it is the cause of another exception. It never makes an event failed,
- * whatever {@link WebhookListener#noRetryFor} and {@link WebhookListener#maxAttempts} say, and its stack trace is not
- * logged.
+ * whatever {@link WebhookListener#noRetryFor} says, and does not count towards {@link WebhookListener#maxAttempts}. Its
+ * stack trace is not logged.
  */
 public class RetryLaterException extends RuntimeException {
 

@@ -27,6 +27,6 @@ class AttemptCollectorTests {
     }
 
     private AttemptEnded attempt(MessageState state) {
-        return new AttemptEnded(receipt, state, "", "", null);
+        return new AttemptEnded(receipt, state, "", "", null, false);
     }
 }

@@ -53,10 +53,12 @@ class SeverityRule {
     private static final Duration STANDSTILL = Duration.ofMinutes(1);
 
     /**
-     * Replaces {@link #STANDSTILL} for a busy target, in addition to the wait that it has asked for. A rate limit lets
-     * events through in bursts.
+     * Replaces {@link #STANDSTILL} while events are postponed: the incident becomes critical once
+     * {@link #MIN_WAITING_EVENTS} have waited this long, while their consumer was not paused and had no success.
      */
-    private static final Duration STANDSTILL_WHILE_BUSY = Duration.ofMinutes(5);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(15);
+
+    private static final int MIN_WAITING_EVENTS = 5;
 
     /**
      * The most rejection causes that are examined per consumer or producer, those of the newest incidents first. The
@@ -166,8 +168,7 @@ class SeverityRule {
             if (causes.isEmpty() && ofMessages.isEmpty()) {
                 return List.of();
             }
-            if (paused.contains(consumer.id())
-                    || messages.findLongestWait(target, paused).isPresent()) {
+            if (paused.contains(consumer.id())) {
                 // Its messages wait on purpose, so an accepted event counts as a success.
                 return findRejections(causes, findLastAccepted(consumer));
             }
@@ -198,14 +199,21 @@ class SeverityRule {
             if (incident.kind() != IncidentKind.CONSUMER_STALLED) {
                 return false;
             }
-            Optional<Duration> wait = messages.findLongestWait(incident.subject(), paused);
-            Instant limit = now.minus(wait.map(STANDSTILL_WHILE_BUSY::plus).orElse(STANDSTILL));
-            if (wait.isPresent() && incident.startedAt().isAfter(limit)) {
-                return false;
-            }
-            return contracts.current().all().stream()
+            List<ConsumerContract> consumers = contracts.current().all().stream()
                     .filter(consumer -> incident.subject().equals(consumer.deliverTo()))
-                    .allMatch(consumer -> findLastSuccess(consumer).isBefore(limit));
+                    .toList();
+            boolean isWaiting = !paused.containsAll(messages.findPostponing(incident.subject()));
+            return isWaiting
+                    ? consumers.stream().anyMatch(this::hasWaitedTooLong)
+                    : consumers.stream()
+                            .allMatch(consumer -> findLastSuccess(consumer).isBefore(now.minus(STANDSTILL)));
+        }
+
+        private boolean hasWaitedTooLong(ConsumerContract consumer) {
+            Instant start = now.minus(MAX_WAIT);
+            return findLastSuccess(consumer).isBefore(start)
+                    && !pauses.wasPausedSince(consumer.id(), start)
+                    && messages.countWaitingSince(consumer.id(), start) >= MIN_WAITING_EVENTS;
         }
 
         /**

@@ -12,7 +12,7 @@ import dev.eventreceipts.outbound.outbox.DecisionService.Command;
 import dev.eventreceipts.outbound.outbox.DecisionService.Decision;
 import dev.eventreceipts.outbound.outbox.MessageSearch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
-import dev.eventreceipts.outbound.sender.Handler;
+import dev.eventreceipts.outbound.outbox.ResultCode;
 import dev.eventreceipts.support.database.DatabaseClock;
 import java.time.Instant;
 import java.util.HashMap;
@@ -70,7 +70,7 @@ class UnfitMessageRetrier {
         List<UUID> fitting = bookmarks
                 .computeIfAbsent(declared.id(), id -> new Bookmark())
                 .findNext(
-                        search.searchFailed(declared.id(), Handler.NO_LONGER_FITS),
+                        search.searchFailed(declared.id(), ResultCode.UNFIT),
                         page -> findFitting(page, declared),
                         MAX_AT_ONCE,
                         now);

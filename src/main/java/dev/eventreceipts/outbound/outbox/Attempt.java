@@ -23,7 +23,7 @@ record Attempt(
         @Nullable Throwable failure) {
 
     MessageState nextState(Target target) {
-        return result.nextState(message.attempts(), target.isIdempotent());
+        return result.nextState(failures(), target.isIdempotent());
     }
 
     /** The time until the next attempt; null unless the message is pending. */
@@ -43,18 +43,16 @@ record Attempt(
         return releasesKey() ? findQuietTime(target) : null;
     }
 
+    /** How many attempts of the message have failed, including this one. */
+    int failures() {
+        return message.failures() + (result.isFailure() ? 1 : 0);
+    }
+
     /**
-     * Starts the backoff again after a postponement, so that one error behind a rate limit does not wait for an hour.
+     * Counts postponements and failures separately, so that one error behind a rate limit does not wait for an hour.
      */
     private int stepOfBackoff() {
-        int attempts = message.attempts();
-        int sinceBusy = message.history().stream()
-                .map(past -> AttemptResult.meansBusy(past.result()))
-                .toList()
-                .indexOf(true);
-        return sinceBusy < 0 || AttemptResult.meansBusy(result.summary())
-                ? attempts
-                : Math.min(attempts, sinceBusy + 1);
+        return Math.max(1, result.isPostponed() ? message.attempts() - failures() : failures());
     }
 
     /**
@@ -94,13 +92,15 @@ record Attempt(
 
     AttemptEnded toEvent(Target target) {
         Throwable thrown = failure == null ? null : Failures.unwrap(failure);
-        return new AttemptEnded(message.id(), nextState(target), result.summary(), result.answer(), thrown);
+        return new AttemptEnded(
+                message.id(), nextState(target), result.summary(), result.answer(), thrown, result.isPostponed());
     }
 
     /** The message's history with this attempt, as JSON. */
     String history() {
         Long millis = duration == null ? null : duration.toMillis();
+        String code = result.code() == null ? null : result.code().value();
         return message.historyWith(
-                new PastAttempt(startedAt, millis, result.isConfirmed(), result.summary(), result.answer()));
+                new PastAttempt(startedAt, millis, result.isConfirmed(), code, result.summary(), result.answer()));
     }
 }

@@ -12,10 +12,12 @@ import org.jspecify.annotations.Nullable;
  * @param result what has happened, such as "status 500"
  * @param answer the exception with its causes, or the target's response
  * @param failure what the handler has thrown, unless that exception forbids a retry
+ * @param isPostponed whether the target has asked to get the message later
  */
 public record AttemptEnded(
         UUID receipt,
         MessageState state,
         String result,
         String answer,
-        @Nullable Throwable failure) {}
+        @Nullable Throwable failure,
+        boolean isPostponed) {}

@@ -2,6 +2,7 @@ package dev.eventreceipts.outbound.outbox;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -28,18 +29,19 @@ final class AttemptLog {
         LoggingEventBuilder line = log.atLevel(result.isConfirmed() ? Level.DEBUG : Level.INFO);
         if (batch.isRolledBackBy(result)) {
             line.log(
-                    "A batch of {} events for {} has failed, so they are sent one by one: {} ({})",
+                    "A batch of {} events for {} {}, so they are sent one by one: {} ({})",
                     batch.items().size(),
                     target.name(),
+                    result.isPostponed() ? "was postponed" : "has failed",
                     result.summary(),
                     Failures.toOneLine(result.answer().lines().findFirst().orElse("")));
         } else if (result.isPostponed()) {
             String events = batch.isShared() ? batch.items().size() + " events" : batch.describe();
             line.log(
-                    "{} has postponed {} by {} s",
+                    "{} has postponed {} by about {} s",
                     target.name(),
                     events,
-                    result.retryAfter().toSeconds());
+                    Math.max(1, Objects.requireNonNull(first.delay(target)).toSeconds()));
         } else if (batch.isShared()) {
             line.log("A batch of {} events for {} is committed", batch.items().size(), target.name());
         } else if (failure == null) {

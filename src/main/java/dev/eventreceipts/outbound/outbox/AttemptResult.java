@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param answer the body of the response, or the exception
  * @param retryAfter how long the target wants no further attempt; zero if it does not say
  * @param isAbandoned whether a listener without a transaction has timed out, so that nothing stops its effects
+ * @param code null unless a later decision depends on this kind of result
  */
 public record AttemptResult(
         Outcome outcome,
@@ -27,14 +28,12 @@ public record AttemptResult(
         @Nullable Integer status,
         String answer,
         Duration retryAfter,
-        boolean isAbandoned) {
-
-    /** The summary of an attempt that has ended in a {@link dev.eventreceipts.RetryLaterException}. */
-    static final String POSTPONED = "postponed: another system is busy";
+        boolean isAbandoned,
+        @Nullable ResultCode code) {
 
     /**
-     * After this many attempts, a message with an unknown outcome becomes uncertain even if the target is idempotent. A
-     * message that is answered with one of the {@link #POSSIBLY_FINAL_STATUSES} fails.
+     * After this many failed attempts, a message with an unknown outcome becomes uncertain even if the target is
+     * idempotent. A message that is answered with one of the {@link #POSSIBLY_FINAL_STATUSES} fails.
      */
     private static final int MAX_ATTEMPTS = 75;
 
@@ -67,7 +66,7 @@ public record AttemptResult(
 
     /** Creates a result that has no HTTP status, response body or exception text. */
     public static AttemptResult of(String summary, Outcome outcome, Availability availability) {
-        return new AttemptResult(outcome, availability, summary, null, "", Duration.ZERO, false);
+        return new AttemptResult(outcome, availability, summary, null, "", Duration.ZERO, false, null);
     }
 
     public static AttemptResult confirmed(String summary) {
@@ -94,22 +93,23 @@ public record AttemptResult(
         return of(summary, Outcome.UNKNOWN, Availability.UNAVAILABLE);
     }
 
-    public static AttemptResult postponed(Duration delay) {
-        return new AttemptResult(Outcome.NOT_PROCESSED, Availability.UNAVAILABLE, POSTPONED, null, "", delay, false);
+    /** @param delay zero to leave the delay to the backoff */
+    public static AttemptResult postponed(String summary, Duration delay, Availability availability) {
+        return new AttemptResult(
+                Outcome.NOT_PROCESSED, availability, summary, null, "", delay, false, ResultCode.POSTPONED);
     }
 
-    /** The summary of an attempt that has got this HTTP status. */
-    public static String summaryOf(int status) {
-        return "status " + status;
+    public boolean isPostponed() {
+        return code == ResultCode.POSTPONED;
     }
 
-    /** Whether a stored summary says that the target works, but wants fewer messages. */
-    static boolean meansBusy(String summary) {
-        return POSTPONED.equals(summary) || summaryOf(429).equals(summary);
+    /** Whether the target has postponed the message, and wants no others either. */
+    boolean isRateLimited() {
+        return isPostponed() && availability == Availability.UNAVAILABLE;
     }
 
-    boolean isPostponed() {
-        return POSTPONED.equals(summary);
+    boolean isFailure() {
+        return !isConfirmed() && !isPostponed();
     }
 
     boolean isConfirmed() {
@@ -132,20 +132,32 @@ public record AttemptResult(
     /** Returns a copy with this answer, which is shortened if it is long. */
     public AttemptResult withAnswer(String fullAnswer) {
         return new AttemptResult(
-                outcome, availability, summary, status, Failures.limitAnswer(fullAnswer), retryAfter, isAbandoned);
+                outcome,
+                availability,
+                summary,
+                status,
+                Failures.limitAnswer(fullAnswer),
+                retryAfter,
+                isAbandoned,
+                code);
     }
 
     public AttemptResult asAbandoned() {
-        return new AttemptResult(outcome, availability, summary, status, answer, retryAfter, true);
+        return new AttemptResult(outcome, availability, summary, status, answer, retryAfter, true, code);
+    }
+
+    public AttemptResult withCode(ResultCode other) {
+        return new AttemptResult(outcome, availability, summary, status, answer, retryAfter, isAbandoned, other);
     }
 
     public AttemptResult withOutcome(Outcome other) {
-        return new AttemptResult(other, availability, summary, status, answer, retryAfter, isAbandoned);
+        return new AttemptResult(other, availability, summary, status, answer, retryAfter, isAbandoned, code);
     }
 
     /** Returns a copy that reports the target as available, for a failure that says nothing about other messages. */
     public AttemptResult withTargetAvailable() {
-        return new AttemptResult(outcome, Availability.AVAILABLE, summary, status, answer, retryAfter, isAbandoned);
+        return new AttemptResult(
+                outcome, Availability.AVAILABLE, summary, status, answer, retryAfter, isAbandoned, code);
     }
 
     /** Takes the root cause's message as the answer. The messages of outer exceptions mostly repeat class names. */
@@ -156,29 +168,29 @@ public record AttemptResult(
     /**
      * The state of the message after this attempt.
      *
-     * @param attempts how many attempts the message has had, including this one
+     * @param failures how many attempts of the message have failed, including this one
      * @param isIdempotent whether the target may get the message again after an unknown outcome
      */
-    public MessageState nextState(int attempts, boolean isIdempotent) {
+    public MessageState nextState(int failures, boolean isIdempotent) {
         boolean mayBeFinal = status != null && POSSIBLY_FINAL_STATUSES.contains(status);
         return switch (outcome) {
             case CONFIRMED -> MessageState.CONFIRMED;
-            case NOT_PROCESSED -> mayBeFinal && attempts >= MAX_ATTEMPTS ? MessageState.FAILED : MessageState.PENDING;
+            case NOT_PROCESSED -> mayBeFinal && failures >= MAX_ATTEMPTS ? MessageState.FAILED : MessageState.PENDING;
             case PERMANENT_FAILURE -> MessageState.FAILED;
-            case UNKNOWN -> isIdempotent && attempts < MAX_ATTEMPTS ? MessageState.PENDING : MessageState.UNCERTAIN;
+            case UNKNOWN -> isIdempotent && failures < MAX_ATTEMPTS ? MessageState.PENDING : MessageState.UNCERTAIN;
         };
     }
 
     /**
      * How long the message waits if it is pending. Jitter spreads the retries of messages that failed together.
      * {@code Retry-After} can only make the delay longer, so that a short downtime does not use up all attempts. A
-     * listener that postpones a message chooses the exact delay.
+     * target that postpones a message uses up no attempts, so it may choose the exact delay.
      */
-    public Duration delay(int attempts) {
-        if (isPostponed()) {
+    public Duration delay(int step) {
+        if (isPostponed() && !retryAfter.isZero()) {
             return retryAfter;
         }
-        int seconds = DELAY_SECONDS.get(Math.min(attempts, DELAY_SECONDS.size()) - 1);
+        int seconds = DELAY_SECONDS.get(Math.min(step, DELAY_SECONDS.size()) - 1);
         long millis = (long) (1000 * seconds * ThreadLocalRandom.current().nextDouble(0.8, 1.2));
         return Duration.ofMillis(Math.max(millis, retryAfter.toMillis()));
     }

@@ -124,7 +124,6 @@ final class AttemptRunner {
         planner.limitBatches(fitting);
     }
 
-    /** Passes the results on together, so that postponed messages become due at the same time. */
     private void handOver(List<Attempt> attempts) {
         boolean isAlreadyStored =
                 sender.confirmsInOwnTransaction() && attempts.get(0).result().isConfirmed();
@@ -135,15 +134,11 @@ final class AttemptRunner {
         }
     }
 
-    /** Counts a postponed batch as one refusal, and gives up the prefetched messages if the circuit breaker opens. */
+    /**
+     * Counts a rate-limited batch as one refusal, and gives up the prefetched messages if the circuit breaker opens.
+     */
     private void reportToPlanner(List<Attempt> attempts) {
-        Attempt first = attempts.get(0);
-        if (first.result().isPostponed()) {
-            planner.leaseRetriesInBatchesOf(sender.batchSize());
-        } else if (!first.result().isConfirmed()) { // Other failures are retried one by one.
-            planner.leaseRetriesInBatchesOf(1);
-        }
-        int counted = first.result().isPostponed() ? 1 : attempts.size();
+        int counted = attempts.get(0).result().isRateLimited() ? 1 : attempts.size();
         attempts.stream().limit(counted).forEach(this::reportToPlanner);
         attempts.stream()
                 .skip(counted)
@@ -166,6 +161,6 @@ final class AttemptRunner {
 
     private static void endSpans(MessageBatch batch, AttemptResult result) {
         String summary = batch.isRolledBackBy(result) ? MessageBatch.ROLLED_BACK : result.summary();
-        batch.items().forEach(item -> item.span().end(summary, result.isConfirmed()));
+        batch.items().forEach(item -> item.span().end(summary, !result.isFailure()));
     }
 }

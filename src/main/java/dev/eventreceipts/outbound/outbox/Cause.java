@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param since the earliest {@code changedAt} of these messages
  * @param missingTarget absent if the cause is the result of an attempt
+ * @param postponed whether the consumer has asked to get these messages later, so that they wait and have not failed
  */
 public record Cause(
         String target,
@@ -24,7 +25,8 @@ public record Cause(
         String result,
         @JsonUnwrapped OutcomeCounts counts,
         Instant since,
-        @Nullable MissingTarget missingTarget) {
+        @Nullable MissingTarget missingTarget,
+        boolean postponed) {
 
     static final Comparator<Cause> LARGEST_FIRST =
             Comparator.comparingLong(cause -> -cause.events().value());
@@ -50,7 +52,7 @@ public record Cause(
 
     private Cause plus(Cause other) {
         Instant earlier = since.isBefore(other.since) ? since : other.since;
-        return new Cause(target, consumer, result, counts.plus(other.counts), earlier, missingTarget);
+        return new Cause(target, consumer, result, counts.plus(other.counts), earlier, missingTarget, postponed);
     }
 
     /** How many messages there are in all. */

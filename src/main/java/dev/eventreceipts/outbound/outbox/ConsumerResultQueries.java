@@ -1,7 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.support.database.SqlValues;
-import java.time.Duration;
+import dev.eventreceipts.support.web.CappedCount;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.HashMap;
@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
@@ -36,7 +37,8 @@ public class ConsumerResultQueries {
     private static final String FIND_BLOCKED = """
             select receipt,
                 (select greatest(head.first_failed_at, waiting.changed_at) from event_receipts_outbox head
-                    where head.head_of = waiting.ordering_key and (head.failed_at is null) is false) as since
+                    where head.head_of = waiting.ordering_key and (head.failed_at is null) is false
+                        and head.result_code is distinct from 'postponed') as since
             from (select receipt, consumer, ordering_key, changed_at from event_receipts_outbox
                 where state = 'waiting' and target = :target
                 order by state desc, target desc, changed_at desc limit %s) waiting
@@ -44,10 +46,12 @@ public class ConsumerResultQueries {
 
     private final JdbcClient jdbc;
     private final MessageQueries queries;
+    private final MessageRouter routes;
 
-    ConsumerResultQueries(JdbcClient jdbc, MessageQueries queries) {
+    ConsumerResultQueries(JdbcClient jdbc, MessageQueries queries, MessageRouter routes) {
         this.jdbc = jdbc;
         this.queries = queries;
+        this.routes = routes;
     }
 
     /** When the target itself, and not an operator, last confirmed a message. */
@@ -86,14 +90,30 @@ public class ConsumerResultQueries {
         return failures;
     }
 
+    /** The consumers that have postponed messages for this target. */
+    public Set<String> findPostponing(String target) {
+        return queries.countFailures().stream()
+                .filter(cause -> cause.postponed() && cause.target().equals(target))
+                .map(Cause::consumer)
+                .collect(Collectors.toSet());
+    }
+
     /**
-     * The longest wait of the messages that a busy target has postponed lately; empty if only paused consumers have
-     * any.
+     * Counts the consumer's messages that have been on their way since before the given time. It examines at most
+     * {@link CappedCount#LIMIT} messages of each state.
      */
-    public Optional<Duration> findLongestWait(String target, Set<String> paused) {
-        return queries.findLastFailures(target).stream()
-                .filter(failure -> AttemptResult.meansBusy(failure.result()) && !paused.contains(failure.consumer()))
-                .map(failure -> Duration.between(failure.failedAt(), failure.dueAt()))
-                .max(Duration::compareTo);
+    public long countWaitingSince(String consumer, Instant time) {
+        String sql = """
+                select count(*) from (select changed_at from event_receipts_outbox where %s order by %s limit :limit) examined
+                where changed_at < :time""".formatted(Route.CONDITION, Route.INDEX_KEY);
+        return routes.findRoutes(MessageState.ON_THE_WAY).stream()
+                .filter(route -> route.consumer().equals(consumer))
+                .mapToLong(route -> jdbc.sql(sql)
+                        .params(route.parameters())
+                        .param("limit", CappedCount.LIMIT)
+                        .param("time", SqlValues.timestamp(time))
+                        .query(Long.class)
+                        .single())
+                .sum();
     }
 }

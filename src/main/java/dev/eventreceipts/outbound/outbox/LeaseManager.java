@@ -111,7 +111,7 @@ final class LeaseManager {
     }
 
     private void publishSuperseded(UUID message) {
-        publisher.publishEvent(new AttemptEnded(message, MessageState.SUPERSEDED, "", "", null));
+        publisher.publishEvent(new AttemptEnded(message, MessageState.SUPERSEDED, "", "", null, false));
     }
 
     /** Loads the messages of the last lease, and queues them for the {@link SenderPool}. */

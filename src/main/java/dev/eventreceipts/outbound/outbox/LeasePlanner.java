@@ -38,22 +38,19 @@ final class LeasePlanner {
     /** The batch size, or less while the handler is slow. */
     private int batchLimit;
 
-    private int retryBatchSize;
     private long leases;
     private int messagesPerSlot = 1;
     private long confirmedRetries;
 
     /**
      * @param concurrency the number of slots: how many attempts the target may get at the same time
-     * @param batchSize the most messages of one attempt. Retries and probes are leased in batches too, because
-     *     postponed messages stay together
+     * @param batchSize the most messages of one attempt
      */
     LeasePlanner(int concurrency, int batchSize, CircuitBreaker breaker) {
         this.concurrency = concurrency;
         this.batchSize = batchSize;
         this.breaker = breaker;
         this.batchLimit = batchSize;
-        this.retryBatchSize = batchSize;
     }
 
     /**
@@ -84,15 +81,13 @@ final class LeasePlanner {
      * queue's probe delay has passed.
      */
     private Stream<LeaseQuota> planProbes(int retryLimit) {
-        return Stream.of(
-                        new LeaseQuota(Queue.NEW, retryBatchSize),
-                        new LeaseQuota(Queue.RETRIES, Math.min(retryBatchSize, retryLimit)))
+        return Stream.of(new LeaseQuota(Queue.NEW, 1), new LeaseQuota(Queue.RETRIES, Math.min(1, retryLimit)))
                 .filter(probe -> breaker.isProbeDue(probe.queue()));
     }
 
     private int maxRetries() {
         long earned = Math.min(concurrency / 2 + confirmedRetries, (concurrency - 1L) * messagesPerSlot);
-        return (int) Math.max(1, earned) * retryBatchSize;
+        return (int) Math.max(1, earned);
     }
 
     synchronized void countResult(Queue queue, boolean isConfirmed) {
@@ -101,10 +96,6 @@ final class LeasePlanner {
         } else if (queue == Queue.RETRIES) {
             confirmedRetries++;
         }
-    }
-
-    synchronized void leaseRetriesInBatchesOf(int size) {
-        retryBatchSize = size;
     }
 
     /** Limits later batches to the number of messages that the handler can process in time. */
@@ -142,10 +133,7 @@ final class LeasePlanner {
 
     synchronized void attemptStarted(UUID message, Queue queue) {
         sending.put(message, queue);
-        boolean isRestOfProbe = queue == Queue.NEW && retryBatchSize > 1 && !breaker.isProbeDue(queue);
-        if (!isRestOfProbe) {
-            breaker.attemptStarted(queue);
-        }
+        breaker.attemptStarted(queue);
     }
 
     /** Forgets a message that has had no attempt of its own, and stops prefetching. */

@@ -33,10 +33,11 @@ public record MessageBatch(List<Item> items) {
 
     /**
      * Whether a batch of several messages has failed as a whole. Its messages are then sent again one by one, and the
-     * failure does not count towards their attempts.
+     * failure does not count towards their attempts. That includes a postponement, unless a rate limit makes all of
+     * them wait first.
      */
     boolean isRolledBackBy(AttemptResult result) {
-        return isShared() && !result.isConfirmed() && !result.isPostponed();
+        return isShared() && !result.isConfirmed() && !result.isRateLimited();
     }
 
     List<OutboxMessage> messages() {

@@ -38,13 +38,20 @@ class MessageQueries {
     record Group(String target, MessageState state, Instant since) {}
 
     /** The messages whose last attempt has failed, and that have the same target, consumer, result and state. */
-    private record Failures(String target, String consumer, String result, String state, long count, Instant since) {
+    private record Failures(
+            String target,
+            String consumer,
+            String result,
+            String state,
+            long count,
+            Instant since,
+            boolean isPostponed) {
 
-        static final Failures BEFORE_FIRST = new Failures("", "", "", "", 0, Instant.EPOCH);
+        static final Failures BEFORE_FIRST = new Failures("", "", "", "", 0, Instant.EPOCH, false);
 
         Cause toCause() {
             var counts = OutcomeCounts.of(MessageState.parse(state).toOutcome(true), new CappedCount(count));
-            return new Cause(target, consumer, result, counts, since, null);
+            return new Cause(target, consumer, result, counts, since, null, isPostponed);
         }
     }
 
@@ -56,8 +63,7 @@ class MessageQueries {
             Instant failedAt,
             Instant changedAt,
             Instant firstFailedAt,
-            String consumer,
-            Instant dueAt) {}
+            String consumer) {}
 
     /** @param hasFailedHead whether it waits behind a message whose last attempt has failed */
     record Overdue(String consumer, Instant since, boolean hasFailedHead) {}
@@ -172,9 +178,9 @@ class MessageQueries {
     }
 
     /**
-     * Counts the messages whose last attempt has failed, by target, consumer and result. Each statement reads one
-     * <em>slice</em>: up to {@link CappedCount#LIMIT} consecutive index entries. If one group fills a whole slice, its
-     * count is capped and the rest of it is skipped, so that the following groups are still found.
+     * Counts the messages whose last attempt has failed or was postponed, by target, consumer and result. Each
+     * statement reads one <em>slice</em>: up to {@link CappedCount#LIMIT} consecutive index entries. If one group fills
+     * a whole slice, its count is capped and the rest of it is skipped, so that the following groups are still found.
      */
     List<Cause> countFailures() {
         List<Failures> groups = new ArrayList<>();
@@ -191,8 +197,8 @@ class MessageQueries {
 
     private List<Failures> countFailuresAfter(Failures last) {
         return jdbc.sql("""
-                        select target, consumer, result, state, count(*), min(changed_at) from (
-                            select target, consumer, result, state, changed_at from event_receipts_outbox
+                        select target, consumer, result, state, count(*), min(changed_at), min(result_code) from (
+                            select target, consumer, result, state, changed_at, result_code from event_receipts_outbox
                             where failed_at is not null and (target, consumer, result, state) > (?, ?, ?, ?)
                             order by target, consumer, result, state, changed_at limit ?) slice
                         group by target, consumer, result, state order by target, consumer, result, state""")
@@ -203,7 +209,8 @@ class MessageQueries {
                         row.getString(3),
                         row.getString(4),
                         row.getLong(5),
-                        getInstant(row, 6)))
+                        getInstant(row, 6),
+                        ResultCode.POSTPONED.matches(row.getString(7))))
                 .list();
     }
 
@@ -226,13 +233,13 @@ class MessageQueries {
                 .optional();
     }
 
-    /** The unfinished messages of a target that have failed last, the latest first. */
+    /** The unfinished messages of a target that have failed last, the latest first. Postponed ones are left out. */
     List<Failure> findLastFailures(String target) {
         return jdbc.sql("""
-                        select result, unavailable, state, failed_at, changed_at, coalesce(first_failed_at, failed_at),
-                            consumer, coalesce(due_at, failed_at)
+                        select result, unavailable, state, failed_at, changed_at, coalesce(first_failed_at, failed_at), consumer
                         from event_receipts_outbox
-                        where target = ? and failed_at is not null order by target desc, failed_at desc limit ?""")
+                        where target = ? and failed_at is not null and result_code is distinct from 'postponed'
+                        order by target desc, failed_at desc limit ?""")
                 .params(target, MAX_LAST_FAILURES)
                 .query((row, number) -> new Failure(
                         row.getString(1),
@@ -241,8 +248,7 @@ class MessageQueries {
                         getInstant(row, 4),
                         getInstant(row, 5),
                         getInstant(row, 6),
-                        row.getString(7),
-                        getInstant(row, 8)))
+                        row.getString(7)))
                 .list();
     }
 

@@ -228,7 +228,8 @@ class MessageRouter {
                                         route.state().toOutcome(false),
                                         new CappedCount(row.getLong(1) - row.getLong(2)))),
                         SqlValues.readInstant(row, "since"),
-                        missing))
+                        missing,
+                        false))
                 .list();
     }
 

@@ -115,12 +115,12 @@ public class MessageSearch {
     }
 
     /** The failed messages of a listener whose last attempt had this result, with their events' data. */
-    public Search<OutboxMessage> searchFailed(String listener, String result) {
+    public Search<OutboxMessage> searchFailed(String listener, ResultCode code) {
         return messages.search()
                 .where(Conditions.equal("state", MessageState.FAILED))
                 .where(Conditions.equal("target", listener))
                 .where(Conditions.equal("consumer", listener))
-                .where(hasResult(result))
+                .where(Conditions.equal("resultCode", code.value()))
                 .withPayloads("receipt.event.content");
     }
 

@@ -68,19 +68,20 @@ class MessageUpdater {
 
     /** The assignments that reset a message's attempts and make it due now, like a new message. */
     private static final String RESTART =
-            "due_at = current_timestamp, attempts = 0, retry = false, failed_at = null, " + LINE_UP;
+            "due_at = current_timestamp, attempts = 0, failures = 0, retry = false, failed_at = null, " + LINE_UP;
 
-    /** Sets the three result columns, which always change together. See {@link #resultParameters}. */
-    private static final String RESULT = "result = :result, outcome = :outcome, status = :status";
+    /** Sets the result columns, which always change together. See {@link #resultParameters}. */
+    private static final String RESULT = "result = :result, result_code = :code, outcome = :outcome, status = :status";
 
     /**
      * Stores the end of an attempt; see {@link #changeParameters}. A message that will be retried keeps its
      * {@code changed_at}, because a retry is not a change of state for operators.
      */
     private static final String END_ATTEMPT = """
-            state = :state, due_at = %s, check_at = %s, retry = true, %s, unavailable = :unavailable,
+            state = :state, due_at = %s, check_at = %s, retry = true, %s, unavailable = :unavailable, failures = :failures,
             changed_at = case when :state = 'pending' then changed_at else (select current_timestamp) end,
-            first_failed_at = case when :state <> 'confirmed' and not :isBusy then coalesce(first_failed_at, (select current_timestamp)) end,
+            first_failed_at = case when :isPostponed then first_failed_at
+                when :state <> 'confirmed' then coalesce(first_failed_at, (select current_timestamp)) end,
             failed_at = case when :state <> 'confirmed' then (select current_timestamp) end""".formatted(inSeconds(":delay"), inSeconds(":releaseKeyAfter"), RESULT);
 
     private final NamedParameterJdbcTemplate batches;
@@ -161,24 +162,24 @@ class MessageUpdater {
 
     void markRolledBack(List<OutboxMessage> batch) {
         updateLeased(batch, RESULT)
-                .params(resultParameters(MessageBatch.ROLLED_BACK, Outcome.NOT_PROCESSED, null))
+                .params(resultParameters(MessageBatch.ROLLED_BACK, null, Outcome.NOT_PROCESSED, null))
                 .update();
     }
 
-    /** Makes retries due now, except those whose last result is {@code exceptResult}, and returns how many. */
-    int skipBackoff(String target, String consumer, String exceptResult, Duration quietTime, int limit) {
+    /** Makes retries due now, except those whose last attempt was lost, and returns how many. */
+    int skipBackoff(String target, String consumer, Duration quietTime, int limit) {
         return jdbc.sql(UPDATE + """
                         due_at = current_timestamp, %s
                         where receipt = any(array(
                             select receipt from event_receipts_outbox
                             where target = :target and consumer = :consumer and state = 'pending' and retry = true
-                                and due_at > current_timestamp and (result <> :result) is true
+                                and due_at > current_timestamp and result_code is distinct from :lost
                                 and (ordering_key is not null and unavailable and failed_at > %s) is not true
                             order by due_at limit :limit for update skip locked))""".formatted(LINE_UP, inSeconds(":quietSince")))
                 .param("quietSince", toSeconds(quietTime.negated()))
                 .param("target", target)
                 .param("consumer", consumer)
-                .param("result", exceptResult)
+                .param("lost", ResultCode.LOST.value())
                 .param("limit", limit)
                 .update();
     }
@@ -247,7 +248,7 @@ class MessageUpdater {
         String sql =
                 "update %s.event_receipts_outbox set %s, %s, %s, history = :history where receipt = %s and lease = :lease";
         int confirmed = jdbc.sql(sql.formatted(schema, FINISH, RELEASE_KEY, RESULT, isSingle ? ":ids" : "any(:ids)"))
-                .params(resultParameters(result.summary(), result.outcome(), result.status()))
+                .params(resultParameters(result.summary(), result.code(), result.outcome(), result.status()))
                 .param("state", MessageState.CONFIRMED.toString())
                 .param("history", first.history())
                 .param("ids", isSingle ? ids.get(0) : SqlValues.ids(ids))
@@ -273,7 +274,7 @@ class MessageUpdater {
 
     private void redeliver(List<UUID> ids, String assignment) {
         update(ids, ENTER_STATE, RESTART, RESULT, "lease = null", assignment)
-                .params(resultParameters(null, null, null))
+                .params(resultParameters(null, null, null, null))
                 .param("state", MessageState.PENDING.toString())
                 .update();
     }
@@ -387,7 +388,7 @@ class MessageUpdater {
                 check_at = case when ordering_key is null then null when state = 'sending' then due_at
                     else (select current_timestamp) end""";
         return updateIf("not " + MessageState.IS_FINISHED_SQL, ids, FINISH, RESULT, releaseKey)
-                .params(resultParameters(OutboxMessage.ERASED, null, null))
+                .params(resultParameters("dismissed by an erasure", ResultCode.ERASED, null, null))
                 .param("state", MessageState.DISMISSED.toString())
                 .update();
     }
@@ -417,19 +418,21 @@ class MessageUpdater {
     private static Map<String, @Nullable Object> changeParameters(Target target, Attempt attempt) {
         AttemptResult result = attempt.result();
         Map<String, @Nullable Object> parameters =
-                resultParameters(result.summary(), result.outcome(), result.status());
+                resultParameters(result.summary(), result.code(), result.outcome(), result.status());
         parameters.put("state", attempt.nextState(target).toString());
         parameters.put("unavailable", result.availability() == AttemptResult.Availability.UNAVAILABLE);
-        parameters.put("isBusy", AttemptResult.meansBusy(result.summary()));
+        parameters.put("isPostponed", result.isPostponed());
+        parameters.put("failures", attempt.failures());
         parameters.put("delay", toSeconds(attempt.delay(target)));
         parameters.put("releaseKeyAfter", toSeconds(attempt.releaseKeyAfter(target)));
         return parameters;
     }
 
     private static Map<String, @Nullable Object> resultParameters(
-            @Nullable String result, @Nullable Outcome outcome, @Nullable Integer status) {
+            @Nullable String result, @Nullable ResultCode code, @Nullable Outcome outcome, @Nullable Integer status) {
         Map<String, @Nullable Object> parameters = new HashMap<>();
         parameters.put("result", result);
+        parameters.put("code", code == null ? null : code.value());
         parameters.put("outcome", outcome == null ? null : outcome.name());
         parameters.put("status", status);
         return parameters;

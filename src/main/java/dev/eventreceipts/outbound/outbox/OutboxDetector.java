@@ -31,7 +31,7 @@ import org.springframework.stereotype.Component;
  *   <li>A missing target explains why the messages of its consumer are overdue.
  *   <li>Reported failures explain why messages are overdue that wait behind a failed message of their key.
  *   <li>A pause explains all messages of its consumer, except those that need a decision.
- *   <li>A busy target postpones messages, which is neither an outage nor a failure. Its backlog is one stall.
+ *   <li>Postponed messages are neither an outage nor failures, and explain neither. Their backlog is one stall.
  * </ul>
  */
 @Component
@@ -55,7 +55,7 @@ class OutboxDetector implements IncidentDetector {
      * @param missingTargets one for each consumer whose messages have nowhere to go
      * @param failures the messages whose last attempt has failed, grouped by result; the largest group first
      * @param lastFailures the attempts that have failed last, the latest first
-     * @param postponed the messages that the target was too busy for; they are not among the failures
+     * @param postponed the messages that the target has asked to get later; they are not among the failures
      * @param paused the consumers whose backlog a pause explains
      */
     private record Symptoms(
@@ -110,6 +110,8 @@ class OutboxDetector implements IncidentDetector {
                 findings.add(describeOutage(symptoms, outageStart.get()));
             } else {
                 reportedFailures.addAll(findLastingFailures(symptoms));
+            }
+            if (outageStart.isEmpty() || symptoms.isBusy()) {
                 findOldestUnexplainedOverdue(symptoms, reportedFailures)
                         .ifPresent(oldest -> findings.add(describeStall(symptoms, oldest)));
             }
@@ -131,11 +133,9 @@ class OutboxDetector implements IncidentDetector {
                 .filter(cause -> cause.isDecisionNeeded() || !paused.contains(cause.consumer()))
                 .sorted(Cause.LARGEST_FIRST)
                 .toList();
-        List<Cause> postponed = causes.stream()
-                .filter(cause -> AttemptResult.meansBusy(cause.result()))
-                .toList();
+        List<Cause> postponed = causes.stream().filter(Cause::postponed).toList();
         List<Cause> failures =
-                causes.stream().filter(cause -> !postponed.contains(cause)).toList();
+                causes.stream().filter(cause -> !cause.postponed()).toList();
         List<Failure> lastFailures = failures.isEmpty() ? List.of() : findLastFailures(target, paused);
         return new Symptoms(target, missingTargets, failures, lastFailures, postponed, paused, now);
     }
@@ -157,14 +157,14 @@ class OutboxDetector implements IncidentDetector {
     private Optional<Instant> findOutageStart(Symptoms symptoms) {
         List<Failure> unavailableInARow = symptoms.lastFailures().stream()
                 .limit(CircuitBreaker.FAILURES_UNTIL_OPEN)
-                .takeWhile(failure -> failure.isUnavailable() && !AttemptResult.meansBusy(failure.result()))
+                .takeWhile(Failure::isUnavailable)
                 .toList();
         Stream<Instant> startByBreakerRule = unavailableInARow.stream()
                 .skip(CircuitBreaker.FAILURES_UNTIL_OPEN - 1)
                 .map(Failure::failedAt);
         Stream<Instant> startsOfLongRetries = unavailableInARow.stream()
-                .filter(failure -> !symptoms.isBusy() && MessageState.ON_THE_WAY.contains(failure.state()))
-                .map(Failure::changedAt)
+                .filter(failure -> MessageState.ON_THE_WAY.contains(failure.state()))
+                .map(symptoms.isBusy() ? Failure::firstFailedAt : Failure::changedAt)
                 .filter(symptoms::hasRetryPeriodPassed);
         return Stream.concat(startByBreakerRule, startsOfLongRetries)
                 .max(Comparator.naturalOrder())
@@ -181,7 +181,7 @@ class OutboxDetector implements IncidentDetector {
      */
     private List<Cause> findLastingFailures(Symptoms symptoms) {
         boolean areRetriesFailing = symptoms.lastFailures().stream()
-                .filter(failure -> !AttemptResult.meansBusy(failure.result()))
+
                 // Behind a rate limit, a message is already old at its first failure.
                 .filter(failure -> !symptoms.isBusy() || symptoms.hasRetryPeriodPassed(failure.firstFailedAt()))
                 .limit(CircuitBreaker.FAILURES_UNTIL_OPEN)
@@ -276,7 +276,8 @@ class OutboxDetector implements IncidentDetector {
     }
 
     /** One incident covers all events of a consumer that are retrying, failed or uncertain, whatever their causes. */
-    private static Finding describeFailures(String consumer, List<Cause> causes) {
+    private static Finding describeFailures(String consumer, List<Cause> all) {
+        List<Cause> causes = all.stream().filter(cause -> !cause.postponed()).toList();
         OutcomeCounts counts = Cause.sum(causes);
         List<String> results = causes.stream().map(Cause::result).distinct().toList();
         String named = String.join("; ", results.subList(0, Math.min(results.size(), MAX_RESULTS)));
@@ -295,7 +296,7 @@ class OutboxDetector implements IncidentDetector {
         String target = symptoms.target();
         String advice = symptoms.postponed().isEmpty()
                 ? "Check that the instances work, and that %s keeps up.".formatted(target)
-                : "%s asks to retry later, probably because of a rate limit. A shrinking backlog needs no repair."
+                : "%s has postponed events, for example because of a rate limit. A shrinking backlog needs no repair."
                         .formatted(target);
         return new Finding(
                 IncidentKind.CONSUMER_STALLED,

@@ -39,9 +39,6 @@ import tools.jackson.databind.json.JsonMapper;
 @Table(name = "event_receipts_outbox")
 public class OutboxMessage implements Sized {
 
-    /** The result of a message that an erasure has dismissed. */
-    static final String ERASED = "dismissed by an erasure";
-
     public static final int MAX_HISTORY = 10;
 
     /**
@@ -49,14 +46,27 @@ public class OutboxMessage implements Sized {
      *
      * @param millis how long it took; absent if its instance was stopped
      * @param delivered whether the consumer has processed the event in this attempt
+     * @param code identifies special results for programs: {@code postponed}, {@code lost} (its instance was stopped)
+     *     or {@code unfit} (the event no longer fits the listener). Later releases may add codes
      * @param result how it ended, without details of the event
      * @param answer the response's body or the exception: up to 4,096 characters if this is the newest attempt and has
      *     failed, and otherwise up to 200
      */
-    public record PastAttempt(Instant at, @Nullable Long millis, boolean delivered, String result, String answer) {
+    public record PastAttempt(
+            Instant at,
+            @Nullable Long millis,
+            boolean delivered,
+            @Nullable String code,
+            String result,
+            String answer) {
+
+        public boolean wasPostponed() {
+            return ResultCode.POSTPONED.matches(code);
+        }
 
         private PastAttempt shorten() {
-            return new PastAttempt(at, millis, delivered, result, Failures.cut(answer, Failures.MAX_SHORT_ANSWER));
+            return new PastAttempt(
+                    at, millis, delivered, code, result, Failures.cut(answer, Failures.MAX_SHORT_ANSWER));
         }
     }
 
@@ -72,6 +82,7 @@ public class OutboxMessage implements Sized {
 
     private @Nullable Instant dueAt;
     private int attempts;
+    private int failures;
 
     /** Whether a pending message is in the queue of retries. */
     @SuppressWarnings("UnusedVariable") // queries use it
@@ -79,6 +90,7 @@ public class OutboxMessage implements Sized {
 
     private @Nullable UUID lease;
     private @Nullable String result;
+    private @Nullable String resultCode;
 
     /** Whether the target processed the message in the last attempt, as far as that is known. */
     @Column(name = "outcome")
@@ -86,7 +98,10 @@ public class OutboxMessage implements Sized {
 
     private @Nullable String history;
 
-    /** When the last attempt failed; null before that, and after a confirmation or an operator's decision. */
+    /**
+     * When the last attempt failed or was postponed; null before that, and after a confirmation or an operator's
+     * decision.
+     */
     private @Nullable Instant failedAt;
 
     private Instant changedAt;
@@ -115,6 +130,8 @@ public class OutboxMessage implements Sized {
         this.consumer = row.getString("consumer");
         this.dueAt = SqlValues.readInstant(row, "due_at");
         this.attempts = row.getInt("attempts");
+        this.failures = row.getInt("failures");
+        this.resultCode = row.getString("result_code");
         this.result = row.getString("result");
         this.attemptOutcome = row.getString("outcome");
         this.history = row.getString("history");
@@ -178,17 +195,27 @@ public class OutboxMessage implements Sized {
         return attempts;
     }
 
+    /** How many of its attempts have failed. A running attempt and postponed ones do not count. */
+    public int failures() {
+        return failures;
+    }
+
+    /** Whether the message waits because its last attempt was postponed. */
+    public boolean isPostponed() {
+        return failedAt != null && ResultCode.POSTPONED.matches(resultCode);
+    }
+
     /** Whether this leased message was a new message or a retry. */
     LeaseQuota.Queue leasedFrom() {
         return attempts > 1 ? LeaseQuota.Queue.RETRIES : LeaseQuota.Queue.NEW;
     }
 
     /**
-     * Whether the message may be sent in a batch. It is sent alone if it has failed before, alone or in a batch, or if
-     * it must fail because its event's data has been removed.
+     * Whether the message may be sent in a batch. It is sent alone if it has failed or was postponed before, alone or
+     * in a batch, or if it must fail because its event's data has been removed.
      */
     boolean mayJoinBatch() {
-        return (result == null || result.equals(AttemptResult.POSTPONED)) && !receipt.lacksData();
+        return result == null && !receipt.lacksData();
     }
 
     /** What happened at the last attempt. */
@@ -197,7 +224,7 @@ public class OutboxMessage implements Sized {
     }
 
     public boolean dismissedByErasure() {
-        return state == MessageState.DISMISSED && ERASED.equals(result);
+        return state == MessageState.DISMISSED && ResultCode.ERASED.matches(resultCode);
     }
 
     /** The last ten attempts, the newest first. */
@@ -257,7 +284,7 @@ public class OutboxMessage implements Sized {
      * are errors, so that they reach the team's error tracker.
      */
     public Level failureLevel() {
-        return attempts < 3 ? Level.WARN : Level.ERROR;
+        return failures < 2 ? Level.WARN : Level.ERROR;
     }
 
     public StoredReceipt receipt() {

@@ -57,7 +57,7 @@ public class OutboxStore {
      */
     private static final String SELECT_LEASED = """
             select m.receipt, m.consumer, m.due_at, m.attempts, m.result, m.outcome, m.history, m.failed_at,
-                m.changed_at, m.resends, m.order_mode, m.head_of, m.overtaken,
+                m.failures, m.result_code, m.changed_at, m.resends, m.order_mode, m.head_of, m.overtaken,
                 r.event, r.recorded_at, r.last_duplicate_at, r.duplicates, r.kind, r.schema_version, r.result_version,
                 r.input_differed, r.adaptations, r.filtered_by, r.projection_removed,
                 e.received_at, e.arrived_at, e.data_is_json, e.version_from_extension, e.data_removed, e.source, e.event_id, e.type, e.subject,
@@ -202,12 +202,12 @@ public class OutboxStore {
      *
      * @param quietTime how long an ordered message still waits after a timeout, because its call may be running
      */
-    void skipBackoff(Target target, AttemptResult lost, Duration quietTime) {
+    void skipBackoff(Target target, Duration quietTime) {
         for (String consumer : routes.findConsumersWithPending(target.name())) {
             int count;
             do {
                 count = database.inWriteTransaction(
-                        () -> updates.skipBackoff(target.name(), consumer, lost.summary(), quietTime, BATCH_SIZE));
+                        () -> updates.skipBackoff(target.name(), consumer, quietTime, BATCH_SIZE));
             } while (count == BATCH_SIZE);
         }
     }
@@ -266,7 +266,7 @@ public class OutboxStore {
             List<OutboxMessage> found = ids.isEmpty() ? List.of() : messages.findByIdIn(ids);
             for (OutboxMessage message : found) {
                 Instant leasedAt = Objects.requireNonNull(message.dueAt()).minus(leaseDuration(target));
-                Attempt lost = new Attempt(message, result, leasedAt, null, null);
+                Attempt lost = new Attempt(message, result.withCode(ResultCode.LOST), leasedAt, null, null);
                 updates.storeLostAttempt(target, lost);
             }
             return found;

@@ -107,4 +107,9 @@ public class PauseService {
                 .stream()
                 .collect(Collectors.toSet());
     }
+
+    public boolean wasPausedSince(String consumer, Instant time) {
+        String sql = "select 1 from event_receipts_pause where consumer = ? and (paused or changed_at > ?)";
+        return !jdbc.queryForList(sql, consumer, SqlValues.timestamp(time)).isEmpty();
+    }
 }

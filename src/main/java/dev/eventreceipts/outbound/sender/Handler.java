@@ -15,9 +15,6 @@ import org.springframework.util.ClassUtils;
 /** Code of the application that gets events: a listener's methods, or the method of an {@code EventHandler}. */
 public interface Handler {
 
-    /** The result of a message that has failed because {@link #prepare} could not bind its event. */
-    String NO_LONGER_FITS = "the event no longer fits the listener";
-
     /** Finds handlers in the application. Each handler is a target, even without settings. */
     interface Source {
 

@@ -2,6 +2,7 @@ package dev.eventreceipts.outbound.sender;
 
 import dev.eventreceipts.EventInterceptor;
 import dev.eventreceipts.NonRetryableEventException;
+import dev.eventreceipts.RateLimitedException;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.RetryLaterException;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
@@ -13,10 +14,12 @@ import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.outbox.AttemptResult;
+import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
 import dev.eventreceipts.outbound.outbox.Failures;
 import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.OutboxStore;
+import dev.eventreceipts.outbound.outbox.ResultCode;
 import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
 import dev.eventreceipts.support.host.InvalidSetupException;
@@ -166,7 +169,8 @@ final class HandlerSender implements Sender {
         } catch (NonRetryableEventException e) {
             // Only prepare throws this directly. The handler's own exceptions arrive in an ExecutionException.
             return logPermanentFailure(
-                    AttemptResult.permanentFailure(Handler.NO_LONGER_FITS)
+                    AttemptResult.permanentFailure("the event no longer fits the listener")
+                            .withCode(ResultCode.UNFIT)
                             .withAnswer(Objects.toString(e.getMessage(), "")),
                     batch,
                     e);
@@ -310,7 +314,7 @@ final class HandlerSender implements Sender {
 
     /** Makes a failure permanent if the message has had its {@code maxAttempts}. A failed batch is not an attempt. */
     private AttemptResult failIfLast(MessageBatch batch, AttemptResult failure) {
-        boolean isLast = !batch.isShared() && batch.single().message().attempts() >= maxAttempts;
+        boolean isLast = !batch.isShared() && batch.single().message().failures() + 1 >= maxAttempts;
         return isLast ? failure.withOutcome(AttemptResult.Outcome.PERMANENT_FAILURE) : failure;
     }
 
@@ -365,9 +369,9 @@ final class HandlerSender implements Sender {
 
     @Override
     public AttemptResult resultOfException(MessageBatch batch, Throwable failure) {
-        Optional<RetryLaterException> busy = findRetryLater(failure);
-        if (busy.isPresent()) {
-            return AttemptResult.postponed(busy.get().delay()).withAnswer(exceptions.format(busy.get()));
+        Optional<RetryLaterException> request = findRetryLater(failure);
+        if (request.isPresent()) {
+            return postpone(request.get());
         }
         Throwable thrown = Failures.unwrap(failure);
         AttemptResult result =
@@ -377,6 +381,13 @@ final class HandlerSender implements Sender {
         }
         boolean lackedConnection = confirmsInOwnTransaction() && thrown instanceof CannotCreateTransactionException;
         return lackedConnection ? result : failIfLast(batch, result);
+    }
+
+    private AttemptResult postpone(RetryLaterException request) {
+        AttemptResult result = request instanceof RateLimitedException
+                ? AttemptResult.postponed("postponed by a rate limit", request.delay(), Availability.UNAVAILABLE)
+                : AttemptResult.postponed("postponed by the listener", request.delay(), Availability.AVAILABLE);
+        return result.withAnswer(exceptions.format(request));
     }
 
     @Override

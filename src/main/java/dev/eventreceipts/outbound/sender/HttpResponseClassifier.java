@@ -3,6 +3,7 @@ package dev.eventreceipts.outbound.sender;
 import dev.eventreceipts.outbound.outbox.AttemptResult;
 import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
 import dev.eventreceipts.outbound.outbox.AttemptResult.Outcome;
+import dev.eventreceipts.outbound.outbox.ResultCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
@@ -44,11 +45,12 @@ final class HttpResponseClassifier {
         return new AttemptResult(
                 outcomeOf(status),
                 availability,
-                AttemptResult.summaryOf(status),
+                "status " + status,
                 status,
                 "",
                 Duration.ofSeconds(seconds),
-                false);
+                false,
+                status == 429 ? ResultCode.POSTPONED : null);
     }
 
     private static Outcome outcomeOf(int status) {

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -21,7 +22,13 @@ final class TenantCircuitBreakers {
     private static final int FAILURES_UNTIL_OPEN = 5;
     private static final Duration PROBE_DELAY = Duration.ofSeconds(5);
 
-    private record Outage(int failures, Instant nextProbeAt) {}
+    private static final AttemptResult UNAVAILABLE =
+            AttemptResult.notProcessed("not sent: the tenant's URL is unavailable");
+    private static final AttemptResult RATE_LIMITED = AttemptResult.postponed(
+            "not sent: the tenant's URL has a rate limit", Duration.ZERO, Availability.AVAILABLE);
+
+    /** @param heldBack the result of the attempts that end without a request */
+    private record Outage(int failures, Instant nextProbeAt, AttemptResult heldBack) {}
 
     /** The consecutive failures by tenant. It has only the tenants whose URL was unavailable at the last request. */
     private final Map<String, Outage> outages = new HashMap<>();
@@ -36,34 +43,37 @@ final class TenantCircuitBreakers {
     }
 
     AttemptResult send(String tenant, Supplier<AttemptResult> request) {
-        if (!mayRequest(tenant)) {
-            return AttemptResult.notProcessed("not sent: the tenant's URL is unavailable");
+        Optional<AttemptResult> heldBack = holdBack(tenant);
+        if (heldBack.isPresent()) {
+            return heldBack.get();
         }
         AttemptResult result = request.get();
-        requestEnded(tenant, result.availability());
+        requestEnded(tenant, result);
         return result.withTargetAvailable();
     }
 
-    private synchronized boolean mayRequest(String tenant) {
+    /** Returns empty if a request may be sent now. */
+    private synchronized Optional<AttemptResult> holdBack(String tenant) {
         Outage outage = outages.get(tenant);
         if (outage == null || outage.failures < FAILURES_UNTIL_OPEN) {
-            return true;
+            return Optional.empty();
         }
         boolean isProbeDue = !clock.instant().isBefore(outage.nextProbeAt);
         if (isProbeDue) { // Postpone the next trial request by the timeout, so that it cannot overlap with this one.
-            outages.put(tenant, new Outage(outage.failures, clock.instant().plus(timeout)));
+            outages.put(tenant, new Outage(outage.failures, clock.instant().plus(timeout), outage.heldBack));
         }
-        return isProbeDue;
+        return isProbeDue ? Optional.empty() : Optional.of(outage.heldBack);
     }
 
-    private synchronized void requestEnded(String tenant, Availability availability) {
+    private synchronized void requestEnded(String tenant, AttemptResult result) {
         Outage before = outages.remove(tenant);
-        if (availability == Availability.UNAVAILABLE) {
+        if (result.availability() == Availability.UNAVAILABLE) {
             outages.put(
                     tenant,
                     new Outage(
                             before == null ? 1 : before.failures + 1,
-                            clock.instant().plus(PROBE_DELAY)));
+                            clock.instant().plus(PROBE_DELAY),
+                            result.isPostponed() ? RATE_LIMITED : UNAVAILABLE));
         }
     }
 }

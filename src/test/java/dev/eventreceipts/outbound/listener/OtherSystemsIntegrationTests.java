@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.RateLimitedException;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RetryLaterException;
@@ -76,12 +77,12 @@ class OtherSystemsIntegrationTests {
                 noRetryFor = RuntimeException.class,
                 concurrency = "1")
         void busy() {
-            throw new IllegalStateException(new RetryLaterException(Duration.ofDays(1)));
+            throw new IllegalStateException(new RateLimitedException(Duration.ofDays(1)));
         }
 
         @WebhookListener(id = "limited", type = "limited")
         void limited() {
-            throw new RetryLaterException(Duration.ofMinutes(1));
+            throw new RateLimitedException(Duration.ofMinutes(1));
         }
 
         @WebhookListener(id = "hopeless", type = "hopeless", maxAttempts = "${attempts:2}")
@@ -110,7 +111,7 @@ class OtherSystemsIntegrationTests {
         void first(List<Receipt> receipts) {
             calls.add(receipts.size() + " of version 1");
             if (receipts.get(0).attempt() == 1) {
-                throw new RetryLaterException(Duration.ZERO);
+                throw new RateLimitedException(Duration.ZERO);
             }
         }
 

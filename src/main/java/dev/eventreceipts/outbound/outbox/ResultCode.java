@@ -1,0 +1,35 @@
+package dev.eventreceipts.outbound.outbox;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Marks the results that later decisions depend on, so that the text of any result can be reworded. Other results have
+ * no code.
+ *
+ * <p>The codes are stored, and must never change. A stored code is compared and never parsed, so an unknown code of a
+ * later release counts as no code.
+ */
+public enum ResultCode {
+    /** A listener or a URL has asked to get the message later. That is not a failure. */
+    POSTPONED("postponed"),
+    /** The lease has expired without a result, so the event may have crashed its instance. */
+    LOST("lost"),
+    /** The listener's Java record no longer accepts the event. */
+    UNFIT("unfit"),
+    /** An erasure has dismissed the message. */
+    ERASED("erased");
+
+    private final String value;
+
+    ResultCode(String value) {
+        this.value = value;
+    }
+
+    String value() {
+        return value;
+    }
+
+    boolean matches(@Nullable String stored) {
+        return value.equals(stored);
+    }
+}
