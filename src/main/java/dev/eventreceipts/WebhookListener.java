@@ -56,7 +56,7 @@ import java.lang.annotation.Target;
  * <p>A method that calls a slow system can opt out with {@code @Transactional(propagation = NOT_SUPPORTED)}. It then
  * runs without a transaction, and the event is marked as delivered afterwards, so <b>it is handled at least once</b>.
  * That annotation must be on each method of the listener, not on the class, and excludes {@link #batchSize}. If the
- * other system is busy, throw {@link RetryLaterException}.
+ * event must wait, throw {@link RetryLaterException} or {@link RateLimitedException}.
  *
  * <p>All string attributes may contain <code>${…}</code> placeholders and <code>#{…}</code> expressions. Bean
  * Validation's constraints on the parameter's class are part of the contract. Startup fails if the method has an
@@ -204,9 +204,9 @@ public @interface WebhookListener {
     Class<? extends Throwable>[] noRetryFor() default {};
 
     /**
-     * Makes an event failed if the method throws or times out in this {@linkplain Receipt#attempt attempt} or a later
-     * one. An attempt that was lost in a crash, or that ends in a {@link RetryLaterException}, is counted, but never
-     * makes the event failed.
+     * Makes an event failed if the method throws or times out, and this many attempts have then failed. An attempt that
+     * ends in a {@link RetryLaterException} does not count. One that was lost in a crash counts, but never makes the
+     * event failed.
      *
      * @return a number from 1 to 1000000; empty for no limit
      */

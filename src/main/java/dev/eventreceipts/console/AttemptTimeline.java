@@ -41,9 +41,9 @@ final class AttemptTimeline {
                         0,
                         new Step(
                                 at,
-                                isRepaired ? "sent" : "rejected",
+                                isRepaired || newest.wasPostponed() ? "sent" : "rejected",
                                 count,
-                                "failed in " + text,
+                                (newest.wasPostponed() ? "postponed in " : "failed in ") + text,
                                 note.isEmpty() ? null : note));
             }
         }

@@ -49,16 +49,17 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
         DELIVERED("delivered", "delivered"),
         FILTERED("filtered", "filtered"),
         REJECTED_BY_CONSUMER("rejected", "rejections"),
+        POSTPONED_ATTEMPT("postponed attempts", "postponed"),
         FAILED_ATTEMPT("failed attempts", "failures"),
         DELAY("delay", "delay");
 
         static final List<Layer> OF_PRODUCER =
                 List.of(ACCEPTED, DUPLICATE, UNHANDLED, REJECTED, UNAUTHORIZED, UNAVAILABLE);
-        static final List<Layer> OF_ALL =
-                List.of(ACCEPTED, DUPLICATE, UNHANDLED, REJECTED, UNAUTHORIZED, UNAVAILABLE, FAILED_ATTEMPT);
+        static final List<Layer> OF_ALL = List.of(
+                ACCEPTED, DUPLICATE, UNHANDLED, REJECTED, UNAUTHORIZED, UNAVAILABLE, POSTPONED_ATTEMPT, FAILED_ATTEMPT);
         static final List<Layer> OF_CONSUMER = List.of(ACCEPTED_BY_CONSUMER, REJECTED_BY_CONSUMER);
         static final List<Layer> OF_CONSUMER_WITH_TARGET =
-                List.of(DELIVERED, FILTERED, REJECTED_BY_CONSUMER, FAILED_ATTEMPT);
+                List.of(DELIVERED, FILTERED, REJECTED_BY_CONSUMER, POSTPONED_ATTEMPT, FAILED_ATTEMPT);
 
         private final String label;
         private final String style;

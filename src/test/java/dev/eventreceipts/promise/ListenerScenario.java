@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.NonRetryableEventException;
+import dev.eventreceipts.RateLimitedException;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.RetryLaterException;
 import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.TenantSecrets;
 import dev.eventreceipts.WebhookListener;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
@@ -68,7 +71,10 @@ final class ListenerScenario implements AutoCloseable {
 
     record Effect(String listener, String tenant, String event) {}
 
-    /** What all listeners do. Every fifth call fails after its write, so that an operator must retry it. */
+    /**
+     * What all listeners do. Every fifth call fails after its write, so that an operator must retry it. A few others
+     * are postponed.
+     */
     static class Effects {
 
         private final JdbcTemplate jdbc;
@@ -82,7 +88,11 @@ final class ListenerScenario implements AutoCloseable {
             Long transaction = jdbc.queryForObject("select txid_current()", Long.class);
             String insert = "insert into effect values (?, ?, ?, ?)";
             jdbc.update(insert, listener, event.getExtension("tenant"), event.getId(), transaction);
-            if (!jdbc.queryForList("select 1 where nextval('calls') % 5 = 0").isEmpty()) {
+            long call = Objects.requireNonNull(jdbc.queryForObject("select nextval('calls')", Long.class));
+            if (call % 23 == 0) {
+                throw call % 2 == 0 ? new RateLimitedException(Duration.ZERO) : new RetryLaterException(Duration.ZERO);
+            }
+            if (call % 5 == 0) {
                 String isBatch = "select count(*) > 1 from effect where transaction_id = ?";
                 if (jdbc.queryForObject(isBatch, Boolean.class, transaction)) {
                     jdbc.execute("select nextval('failed_batches')"); // A sequence is not rolled back.

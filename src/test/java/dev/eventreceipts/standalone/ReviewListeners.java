@@ -1,7 +1,7 @@
 package dev.eventreceipts.standalone;
 
+import dev.eventreceipts.RateLimitedException;
 import dev.eventreceipts.Receipt;
-import dev.eventreceipts.RetryLaterException;
 import dev.eventreceipts.WebhookListener;
 import java.time.Duration;
 import java.util.UUID;
@@ -38,14 +38,19 @@ class ReviewListeners {
         jdbc.execute("create table if not exists review (number integer primary key, comment text)");
     }
 
-    @WebhookListener(id = "reviews", type = "com.acme.review.requested", timeout = "2m", maxAttempts = "10")
+    @WebhookListener(
+            id = "reviews",
+            type = "com.acme.review.requested",
+            timeout = "2m",
+            concurrency = "4",
+            maxAttempts = "10")
     @Transactional(propagation = Propagation.NOT_SUPPORTED)
     void review(PullRequest request, Receipt receipt) {
         try {
             String comment = askReviewer(request, receipt.id());
             transactions.executeWithoutResult(status -> save(request, comment));
         } catch (TooManyRequests e) {
-            throw new RetryLaterException(Duration.ofMinutes(1), e);
+            throw new RateLimitedException(Duration.ofMinutes(1), e);
         }
     }
 

@@ -19,8 +19,8 @@ import java.util.List;
  */
 public record Declaration(ConsumerContract contract, String text, String origin, boolean isListener, String hash) {
 
-    /** The origin of the contract that the program uses until others are configured. */
-    static final String SAMPLE = "the sample";
+    /** The origin of the contract that the program uses until others are configured. It is a stored code. */
+    static final String SAMPLE = "built-in-sample";
 
     /**
      * The warning in the log and the console about a listener that {@linkplain ContractPart#readsBody reads the event's

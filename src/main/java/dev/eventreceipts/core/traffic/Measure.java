@@ -34,6 +34,7 @@ public enum Measure {
     DELIVERED,
 
     FAILED_ATTEMPT,
+    POSTPONED_ATTEMPT,
 
     /** The milliseconds from the arrival of an event until its confirmation, summed over the delivered messages. */
     DELAY

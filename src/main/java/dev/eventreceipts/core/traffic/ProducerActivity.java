@@ -41,13 +41,13 @@ public class ProducerActivity implements AutoCloseable {
      * The name under which wrong credentials are counted if several producers of CloudEvents have credentials, because
      * such a request does not reveal its producer.
      */
-    static final String ANY_CLOUD_EVENTS_PRODUCER = "a producer of CloudEvents";
+    static final String ANY_CLOUD_EVENTS_PRODUCER = "cloudevents:any";
 
     /**
      * The prefix that turns a Kafka topic's name into a name in the producer table. It cannot collide with a real
-     * producer, because no producer's name contains a space.
+     * producer, because no producer's name contains a colon.
      */
-    public static final String TOPIC_PREFIX = "the topic ";
+    public static final String TOPIC_PREFIX = "topic:";
 
     private final ProducerRegistry producers;
     private final Database database;

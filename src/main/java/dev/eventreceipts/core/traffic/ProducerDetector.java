@@ -75,6 +75,14 @@ class ProducerDetector implements IncidentDetector {
         return findings;
     }
 
+    /** Puts a stored name into words, because it may be a code instead of the name of a producer. */
+    private static String describe(String name) {
+        if (name.startsWith(ProducerActivity.TOPIC_PREFIX)) {
+            return "the topic " + name.substring(ProducerActivity.TOPIC_PREFIX.length());
+        }
+        return name.equals(ProducerActivity.ANY_CLOUD_EVENTS_PRODUCER) ? "a producer of CloudEvents" : name;
+    }
+
     private Finding describeWrongSecret(ProducerState state) {
         String producer = state.name();
         Requests wrong = state.mismatch().requests();
@@ -93,7 +101,7 @@ class ProducerDetector implements IncidentDetector {
         return new Finding(
                 IncidentKind.SECRET_MISMATCH,
                 producer,
-                "A wrong secret has blocked events from " + producer,
+                "A wrong secret has blocked events from " + describe(producer),
                 repair + recovery.formatted(Finding.format(since)),
                 wrong.count(),
                 wrong.first());
@@ -118,7 +126,7 @@ class ProducerDetector implements IncidentDetector {
         return new Finding(
                 IncidentKind.EVENTS_MISSING,
                 producer,
-                "Events%s may be missing".formatted(producer.isEmpty() ? "" : " from " + producer),
+                "Events%s may be missing".formatted(producer.isEmpty() ? "" : " from " + describe(producer)),
                 period + causes + " Have those events sent again, and then dismiss this incident.",
                 requests.count(),
                 requests.first());

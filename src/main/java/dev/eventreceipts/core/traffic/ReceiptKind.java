@@ -36,7 +36,10 @@ public record ReceiptKind(
         boolean filtered,
         long shape) {
 
-    /** Stands for the sources that are too many or too long to count separately. No valid source has a space. */
+    /**
+     * Stands for the sources that are too many or too long to count separately. No valid source has a space. This value
+     * is stored, so it must not change.
+     */
     public static final String OTHER_SOURCES = "(other sources)";
 
     /** The most bytes that source, type and version may have together, because a month's kinds are kept in memory. */

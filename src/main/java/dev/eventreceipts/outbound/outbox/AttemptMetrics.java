@@ -1,6 +1,5 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.traffic.Measure;
 import dev.eventreceipts.core.traffic.TrafficCounter;
 import dev.eventreceipts.support.database.DatabaseClock;
@@ -39,12 +38,14 @@ class AttemptMetrics {
     }
 
     void record(Target target, Attempt ended) {
-        EventOutcome outcome = ended.nextState(target).toOutcome(true);
-        attempts.withTags("target", target.name(), "outcome", outcome.toString())
-                .record(Objects.requireNonNull(ended.duration()));
+        boolean isPostponed = ended.result().isPostponed();
+        String outcome = isPostponed
+                ? "postponed"
+                : ended.nextState(target).toOutcome(true).toString();
+        attempts.withTags("target", target.name(), "outcome", outcome).record(Objects.requireNonNull(ended.duration()));
         OutboxMessage message = ended.message();
         if (!ended.result().isConfirmed()) {
-            traffic.add(Measure.FAILED_ATTEMPT, message.consumer(), 1);
+            traffic.add(isPostponed ? Measure.POSTPONED_ATTEMPT : Measure.FAILED_ATTEMPT, message.consumer(), 1);
         } else if (!message.isResent()) {
             // The latency can be negative, because the instance that recorded the event may have a clock that is
             // slightly ahead. It then counts as zero.

@@ -43,7 +43,7 @@ public record AttemptResult(
      */
     private static final Set<Integer> POSSIBLY_FINAL_STATUSES = Set.of(400, 401, 403, 404);
 
-    /** The backoff: seconds until the next attempt, by the number of attempts so far. The last value repeats. */
+    /** The backoff: seconds until the next attempt, for each step. The last value repeats. */
     private static final List<Integer> DELAY_SECONDS = List.of(1, 5, 30, 120, 600, 1800, 3600);
 
     public enum Outcome {

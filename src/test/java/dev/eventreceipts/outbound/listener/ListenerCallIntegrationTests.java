@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -167,8 +168,8 @@ class ListenerCallIntegrationTests {
             send(old, "call.plain", "broken-once");
             send(old, "call.plain", "broken-and-lost");
         }
-        postpone(jdbc, "broken-once", "IllegalStateException in Shop.handle");
-        postpone(jdbc, "broken-and-lost", "called, no result: the receiver was stopped");
+        failAllNight(jdbc, "broken-once", "code-of-a-later-release");
+        failAllNight(jdbc, "broken-and-lost", "lost");
 
         try (Deployment repaired = new Deployment(database, RepairedShop.class)) {
             awaitState(repaired, "broken-once", "confirmed");
@@ -184,7 +185,7 @@ class ListenerCallIntegrationTests {
             try (Deployment old = new Deployment(database, Shop.class)) {
                 send(repaired, "call.plain", "late");
                 awaitState(old, "late", "confirmed");
-                postpone(old.database(), "late", "IllegalStateException in Shop.handle");
+                failAllNight(old.database(), "late", null);
             }
 
             awaitState(repaired, "late", "confirmed");
@@ -192,12 +193,13 @@ class ListenerCallIntegrationTests {
     }
 
     /** Puts a message into the state that it has after failing all night. */
-    private static void postpone(JdbcTemplate jdbc, String id, String result) {
-        int postponed = jdbc.update("""
+    private static void failAllNight(JdbcTemplate jdbc, String id, @Nullable String code) {
+        int updated = jdbc.update("""
                 update event_receipts_outbox
-                set state = 'pending', retry = true, attempts = 9, result = ?, due_at = now() + interval '1 hour'
-                where receipt = (select id from event_receipts_receipt where projection like ?)""", result, "%\"" + id + "\"%");
-        assertThat(postponed).isEqualTo(1);
+                set state = 'pending', retry = true, attempts = 9, failures = 9, result = 'any text', result_code = ?,
+                    due_at = now() + interval '1 hour'
+                where receipt = (select id from event_receipts_receipt where projection like ?)""", code, "%\"" + id + "\"%");
+        assertThat(updated).isEqualTo(1);
     }
 
     private static void send(Deployment deployment, String type, String id) throws GeneralSecurityException {

@@ -14,6 +14,7 @@ import dev.eventreceipts.WebServer;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.test.TestReceipts;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -110,9 +111,52 @@ class OtherSystemsIntegrationTests {
         @WebhookListener(id = "lists", type = "lists", batchSize = "20")
         void first(List<Receipt> receipts) {
             calls.add(receipts.size() + " of version 1");
-            if (receipts.get(0).attempt() == 1) {
+        }
+
+        @WebhookListener(id = "quota", type = "quota", batchSize = "20")
+        void refuseLists(List<Step> steps) {
+            if (steps.size() > 1) {
                 throw new RateLimitedException(Duration.ZERO);
             }
+        }
+
+        @WebhookListener(id = "split", type = "split", batchSize = "20")
+        void postponeFirstStep(List<Step> steps) {
+            if (steps.contains(new Step(0))) {
+                throw new RetryLaterException(Duration.ofHours(1));
+            }
+        }
+
+        @WebhookListener(id = "tenants", type = "tenants", concurrency = "1")
+        void postponeTenSteps(Step step) {
+            if (step.number() < 10) {
+                throw new RetryLaterException(Duration.ofHours(1));
+            }
+        }
+
+        @WebhookListener(id = "patient", type = "patient", maxAttempts = "2")
+        void failAfterWaiting(Receipt receipt) {
+            stray(receipt);
+        }
+
+        @WebhookListener(id = "mixed", type = "mixed")
+        void postponeOrFail(Step step) {
+            throw step.number() == 0 ? new RetryLaterException(Duration.ofHours(1)) : new IllegalStateException();
+        }
+
+        @WebhookListener(id = "strict", type = "strict", key = "subject", order = EventOrder.STRICT)
+        void postponeHead() {
+            throw new RetryLaterException(Duration.ofHours(1));
+        }
+
+        @WebhookListener(id = "moving", type = "moving")
+        void moving(Step step) {
+            postponeTenSteps(step);
+        }
+
+        @WebhookListener(id = "resumed", type = "resumed")
+        void resumed() {
+            postponeHead();
         }
 
         @WebhookListener(id = "lists", type = "lists", versions = "2", batchSize = "20")
@@ -149,6 +193,7 @@ class OtherSystemsIntegrationTests {
         Files.writeString(contracts.resolve("b.yaml"), "{ id: b, types: [shared], deliver-to: works }");
         Files.writeString(contracts.resolve("c.yaml"), "{ id: archive, types: [shared] }");
         Files.writeString(contracts.resolve("d.yaml"), "{ id: url, types: [url], deliver-to: url }");
+        Files.writeString(contracts.resolve("e.yaml"), "{ id: shown, types: [shown], deliver-to: shown }");
         running = RunningReceiver.start(
                 PostgresServer.newDatabase(),
                 beans -> beans.registerBean(Listeners.class),
@@ -156,6 +201,8 @@ class OtherSystemsIntegrationTests {
                 "--event-receipts.contracts=" + contracts,
                 "--event-receipts.targets.works.url=" + server.url() + "/204",
                 "--event-receipts.targets.works.idempotent=true",
+                "--event-receipts.targets.shown.url=" + server.url() + "/429",
+                "--event-receipts.targets.shown.idempotent=true",
                 "--event-receipts.targets.url.url=" + server.url() + "/429",
                 "--event-receipts.targets.url.idempotent=true");
         client = running.client();
@@ -224,13 +271,13 @@ class OtherSystemsIntegrationTests {
     }
 
     @Test
-    void wrappedRetryLaterWinsOverAllLimitsAndOpensTheCircuitBreaker(CapturedOutput log) {
+    void wrappedRateLimitWinsOverAllLimitsAndOpensTheCircuitBreaker(CapturedOutput log) {
         sendMany("busy", 5);
 
         awaitMessages("busy", "state = 'pending' and due_at = failed_at + interval '1 hour'", 5);
         assertThat(log)
                 .contains("busy has postponed the event", "The target busy is unavailable")
-                .doesNotContain("RetryLaterException");
+                .doesNotContain("RateLimitedException");
     }
 
     @ParameterizedTest
@@ -240,11 +287,119 @@ class OtherSystemsIntegrationTests {
         awaitMessages(consumer, "failed_at is not null", 5);
         assertThat(incidentsOf(consumer)).isEmpty();
 
-        updateMessages(consumer, "changed_at = changed_at - interval '2 minutes'");
+        waitMinutes(consumer, 2);
         assertThat(incidentsOf(consumer)).containsExactly("consumer-stalled warning");
 
-        jdbc.update("update event_receipts_incident set started_at = started_at - interval '10 minutes'");
+        waitMinutes(consumer, 12);
+        assertThat(incidentsOf(consumer)).containsExactly("consumer-stalled warning");
+
+        waitMinutes(consumer, 1);
         assertThat(incidentsOf(consumer)).containsExactly("consumer-stalled critical");
+    }
+
+    @Test
+    void retryLaterHoldsUpNoOtherEvent(CapturedOutput log) {
+        sendMany("tenants", 11);
+
+        awaitMessages("tenants", "state = 'confirmed'", 1);
+        assertThat(log).doesNotContain("The target tenants is unavailable");
+    }
+
+    @Test
+    void postponementsUseUpNeitherMaxAttemptsNorBackoff() {
+        sendMany("patient", 1);
+        awaitMessages("patient", "result_code = 'postponed'", 1);
+
+        updateMessages("patient", "attempts = 10, due_at = now()");
+
+        awaitMessages("patient", "state = 'failed' and attempts = 12 and failures = 2", 1);
+    }
+
+    @Test
+    void listIsSplitAtOnceAfterRetryLater() {
+        sendAsOneList("split", 6);
+
+        awaitMessages("split", "state = 'confirmed' and attempts = 1", 5);
+        awaitMessages("split", "result_code = 'postponed' and attempts = 1", 1);
+    }
+
+    @Test
+    void rateLimitedListIsOneRefusalAndGoesOnSingly(CapturedOutput log) {
+        sendAsOneList("quota", 6);
+
+        awaitMessages("quota", "state = 'confirmed' and attempts = 2", 6);
+        assertThat(log).doesNotContain("The target quota is unavailable");
+    }
+
+    @Test
+    void status429IsShownAsPostponed(CapturedOutput log) {
+        sendMany("shown", 1);
+        awaitMessages("shown", "failed_at is not null and failures = 0", 1);
+
+        String id = client.get("/receipts?consumer=shown").at("/items/0/id");
+        assertThat(client.get("/receipts/" + id).at("/outcome")).isEqualTo("retrying");
+        assertThat(client.get("/console/receipts/" + id).text())
+                .contains("postponed in shown")
+                .doesNotContain("failed in");
+        assertThat(client.get("/console/consumer?id=shown").text()).contains("The newest postponement");
+        assertThat(log).contains("shown has postponed the event");
+        eventually(() -> client.get("/console/chart?consumer=shown").text().contains("postponed attempts"));
+        assertThat(running.bean(MeterRegistry.class)
+                        .get("event_receipts.outbox.attempts")
+                        .tag("target", "shown")
+                        .timers())
+                .extracting(timer -> timer.getId().getTag("outcome"))
+                .containsExactly("postponed");
+    }
+
+    @Test
+    void postponedEventHidesNoFailures() {
+        sendMany("mixed", 6);
+        awaitMessages("mixed", "failed_at is not null", 6);
+
+        passAnHour("mixed");
+
+        assertThat(incidentsOf("mixed")).contains("events-failing critical");
+    }
+
+    @Test
+    void eventsBehindAPostponedHeadCountTowardsTheFiveThatWait() {
+        sendMany("strict", 4);
+        awaitMessages("strict", "result_code = 'postponed'", 1);
+        updateMessages("strict", "result = 'the wording of another release'");
+        waitMinutes("strict", 15);
+        assertThat(incidentsOf("strict")).containsExactly("consumer-stalled warning");
+
+        sendMany("strict", 1);
+        awaitMessages("strict", "state = 'waiting'", 4);
+        waitMinutes("strict", 15);
+
+        assertThat(incidentsOf("strict")).containsExactly("consumer-stalled critical");
+    }
+
+    @Test
+    void longWaitStaysAWarningWhileOtherEventsSucceed() {
+        sendMany("moving", 5);
+        awaitMessages("moving", "result_code = 'postponed'", 5);
+        send(client, "moving", 1, 10);
+        awaitMessages("moving", "state = 'confirmed'", 1);
+
+        updateMessages(
+                "moving", "changed_at = now() - interval '1 minute' * case state when 'confirmed' then 10 else 60 end");
+
+        assertThat(incidentsOf("moving")).containsExactly("consumer-stalled warning");
+    }
+
+    @Test
+    void pauseDoesNotCountAsWaiting() {
+        sendAsOneList("resumed", 5);
+        awaitMessages("resumed", "result_code = 'postponed'", 5);
+
+        waitMinutes("resumed", 60);
+        jdbc.update(
+                "update event_receipts_pause set changed_at = now() - interval '10 minutes' where consumer = 'resumed'");
+
+        assertThat(incidentsOf("resumed")).containsExactly("consumer-stalled warning");
     }
 
     @Test
@@ -289,13 +444,13 @@ class OtherSystemsIntegrationTests {
     }
 
     @Test
-    void eachMethodGetsItsOwnListAndPostponedEventsStayTogether() {
+    void eachMethodGetsItsOwnList() {
         post(client, "/consumers/lists/pause");
         IntStream.range(0, 12).forEach(i -> send(client, "lists", i % 3 == 0 ? 2 : 1, i));
 
         post(client, "/consumers/lists/resume");
 
-        awaitMessages("lists", "state = 'confirmed' and attempts = 2", 12);
+        awaitMessages("lists", "state = 'confirmed' and attempts = 1", 12);
         assertThat(calls).containsOnly("8 of version 1", "4 of version 2");
     }
 
@@ -414,6 +569,16 @@ class OtherSystemsIntegrationTests {
 
     private static int post(Receiver receiver, String path) {
         return receiver.post(path, JSON, "").status();
+    }
+
+    private static void sendAsOneList(String consumer, int count) {
+        post(client, "/consumers/" + consumer + "/pause");
+        sendMany(consumer, count);
+        post(client, "/consumers/" + consumer + "/resume");
+    }
+
+    private static void waitMinutes(String consumer, int minutes) {
+        updateMessages(consumer, "changed_at = changed_at - interval '%s minutes'".formatted(minutes));
     }
 
     private static void passAnHour(String consumer) {

@@ -61,7 +61,10 @@ class HandlerIntegrationTests {
             Map<Integer, Duration> delays = Map.of(4, Duration.ofMinutes(2), 5, Duration.ofMinutes(10));
 
             delays.forEach((attempts, delay) -> {
-                leaveBehind(message, "state = 'sending', retry = false, due_at = changed_at, attempts = " + attempts);
+                leaveBehind(
+                        message,
+                        "state = 'sending', retry = false, due_at = changed_at, attempts = %s, failures = %s"
+                                .formatted(attempts, attempts - 1));
                 await().until(() -> count("invoices", "state = 'pending' and receipt = '%s'".formatted(message)) == 1);
                 Instant due = Instant.parse(awaitOutcome(message, "retrying").at("/dueAt"));
                 assertThat(Duration.between(Instant.now(), due)).isCloseTo(delay, delay.dividedBy(3));
@@ -73,6 +76,8 @@ class HandlerIntegrationTests {
                             .path("history")
                             .findValuesAsString("result"))
                     .containsExactly(lost, lost, "committed");
+            assertThat(receiver.get("/messages/" + message).at("/history/0/code"))
+                    .isEqualTo("lost");
             assertThat(receiver.get("/target-failures").text()).contains(lost);
             await().untilAsserted(() -> assertThat(log).containsPattern("Attempt 5 .*" + id + ".* has no result"));
             decide(message, "dismiss");

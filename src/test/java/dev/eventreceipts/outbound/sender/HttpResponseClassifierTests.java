@@ -83,4 +83,9 @@ class HttpResponseClassifierTests {
         assertThat(HttpResponseClassifier.toResult(503, retryAfter, NOW).delay(1))
                 .isBetween(Duration.ofMillis(800L * seconds), Duration.ofMillis(1200L * seconds));
     }
+
+    @Test
+    void rateLimitWaitsAsLongAsItAsksHoweverOftenItHasRefused() {
+        assertThat(HttpResponseClassifier.toResult(429, "20", NOW).delay(10)).hasSeconds(20);
+    }
 }

@@ -46,4 +46,14 @@ class TenantCircuitBreakersTests {
         assertThat(probe.status()).isEqualTo(200);
         assertThat(send("down", 200).status()).isEqualTo(200);
     }
+
+    @Test
+    void messagesBehindATenantsRateLimitArePostponed() {
+        for (int i = 0; i < 5; i++) {
+            send("limited", 429);
+        }
+
+        assertThat(send("limited", 200).isPostponed()).isTrue();
+        assertThat(send("down", 200).isPostponed()).isFalse();
+    }
 }
