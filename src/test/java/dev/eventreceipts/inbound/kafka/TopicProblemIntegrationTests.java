@@ -205,7 +205,7 @@ class TopicProblemIntegrationTests {
             await().atMost(PATIENCE).until(() -> isRecorded(receiver, ids.get(4)));
             assertThat(ids).map(id -> isRecorded(receiver, id)).containsExactly(false, false, false, true, true);
             JsonNode incident = incidents(receiver).get(0);
-            assertThat(summarize(incident)).startsWith("critical events-missing the topic expiring: Kafka has removed");
+            assertThat(summarize(incident)).startsWith("critical events-missing topic:expiring: Kafka has removed");
             assertThat(incident.path("count").intValue()).isEqualTo(3);
 
             receiver.client()
