@@ -1,6 +1,8 @@
 package dev.eventreceipts.test;
 
 import dev.eventreceipts.outbound.outbox.AttemptEnded;
+import dev.eventreceipts.outbound.outbox.MessageState;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param consumer null if the event reached no consumer
  * @param reason details for assertion messages; may be empty
  * @param failure the exception that the listener threw, if the event will be retried
+ * @param unfinished the id of the receipt, if a listener will get another attempt
  */
 record ConsumerOutcome(
         String event,
         @Nullable String consumer,
         Kind kind,
         String reason,
-        @Nullable Throwable failure) {
+        @Nullable Throwable failure,
+        @Nullable UUID unfinished) {
 
     enum Kind {
         DELIVERED("is delivered to"),
@@ -27,6 +31,8 @@ record ConsumerOutcome(
         REJECTED_BY_CONTRACT("is rejected by the contract of"),
         FAILED("has failed in"),
         RETRYING("is retrying in"),
+        POSTPONED("is postponed by"),
+        DISMISSED("is dismissed for"),
         PENDING("is still pending for"),
         UNHANDLED("is unhandled by"),
         /**
@@ -47,31 +53,31 @@ record ConsumerOutcome(
     }
 
     ConsumerOutcome(String event, @Nullable String consumer, Kind kind, String reason) {
-        this(event, consumer, kind, reason, null);
+        this(event, consumer, kind, reason, null, null);
     }
 
-    /** @param attempt null if no attempt ended before the timeout */
-    static ConsumerOutcome afterAttempt(String event, String consumer, @Nullable AttemptEnded attempt) {
-        if (attempt == null) {
-            String reason =
-                    "No attempt ended before the timeout. The event may be waiting behind another event with the same"
-                            + " key, or another process may be using the same database.";
-            return new ConsumerOutcome(event, consumer, Kind.PENDING, reason);
+    static ConsumerOutcome pending(String event, String consumer, UUID receipt, String reason) {
+        return new ConsumerOutcome(event, consumer, Kind.PENDING, reason, null, receipt);
+    }
+
+    static ConsumerOutcome afterAttempt(String event, String consumer, AttemptEnded attempt) {
+        if (!MessageState.ON_THE_WAY.contains(attempt.state())) {
+            return ended(event, consumer, attempt.state(), attempt.answer());
         }
-        return switch (attempt.state()) {
+        Kind kind = attempt.isPostponed() ? Kind.POSTPONED : Kind.RETRYING;
+        String reason = (attempt.failure() == null ? attempt.result() + ": " : "") + withoutFrames(attempt.answer());
+        return new ConsumerOutcome(event, consumer, kind, reason, attempt.failure(), attempt.receipt());
+    }
+
+    /** The outcome of a message that gets no further attempt. */
+    static ConsumerOutcome ended(String event, String consumer, MessageState state, String answer) {
+        return switch (state) {
             case CONFIRMED -> new ConsumerOutcome(event, consumer, Kind.DELIVERED, "");
             case SUPERSEDED ->
                 new ConsumerOutcome(event, consumer, Kind.SUPERSEDED, "A newer event with the same key was delivered.");
-            case FAILED -> new ConsumerOutcome(event, consumer, Kind.FAILED, withoutFrames(attempt.answer()));
-            default ->
-                new ConsumerOutcome(
-                        event,
-                        consumer,
-                        Kind.RETRYING,
-                        attempt.failure() == null
-                                ? attempt.result() + ": " + attempt.answer()
-                                : withoutFrames(attempt.answer()),
-                        attempt.failure());
+            case DISMISSED ->
+                new ConsumerOutcome(event, consumer, Kind.DISMISSED, "Perhaps the test that sent it has ended.");
+            default -> new ConsumerOutcome(event, consumer, Kind.FAILED, withoutFrames(answer));
         };
     }
 

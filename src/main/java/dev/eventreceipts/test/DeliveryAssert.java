@@ -1,6 +1,8 @@
 package dev.eventreceipts.test;
 
 import dev.eventreceipts.NonRetryableEventException;
+import dev.eventreceipts.RateLimitedException;
+import dev.eventreceipts.RetryLaterException;
 import dev.eventreceipts.test.ConsumerOutcome.Kind;
 import java.util.List;
 import java.util.Objects;
@@ -86,8 +88,8 @@ public final class DeliveryAssert extends AbstractAssert<DeliveryAssert, Deliver
     }
 
     /**
-     * Verifies that the listener threw a {@link NonRetryableEventException}, so that the event is marked as failed and
-     * is not retried.
+     * Verifies that the listener threw a {@link NonRetryableEventException} or has used up its {@code maxAttempts}, so
+     * that the event is marked as failed and is not retried.
      *
      * @param listener the listener's id
      * @param reason a substring of the exception's message
@@ -99,7 +101,8 @@ public final class DeliveryAssert extends AbstractAssert<DeliveryAssert, Deliver
 
     /**
      * Verifies that the listener threw an exception after which the event is retried. The first retry follows after
-     * about a second.
+     * about a second, or when you call {@link DeliveryResult#nextAttempt()}. For a postponed event, use
+     * {@link #isPostponedBy}.
      *
      * @param listener the listener's id
      * @param exception the exception's class, or a superclass
@@ -111,6 +114,16 @@ public final class DeliveryAssert extends AbstractAssert<DeliveryAssert, Deliver
                 Kind.RETRYING,
                 " with " + exception.getName(),
                 outcome -> exception.isInstance(outcome.failure()));
+    }
+
+    /**
+     * Verifies that the listener threw a {@link RetryLaterException} or a {@link RateLimitedException}.
+     *
+     * @param listener the listener's id
+     * @return this assertion
+     */
+    public DeliveryAssert isPostponedBy(String listener) {
+        return expect(listener, Kind.POSTPONED, "", outcome -> true);
     }
 
     private DeliveryAssert expectReason(String listener, Kind kind, String reason) {

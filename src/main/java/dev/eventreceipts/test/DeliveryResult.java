@@ -1,10 +1,16 @@
 package dev.eventreceipts.test;
 
+import dev.eventreceipts.test.ConsumerOutcome.Kind;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.assertj.core.api.AssertProvider;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.Assert;
 
 /**
  * The outcome of a request that a {@link WebhookTester} has sent. Pass it to AssertJ's {@code assertThat} to get a
@@ -41,6 +47,41 @@ public final class DeliveryResult implements AssertProvider<DeliveryAssert> {
      */
     public DeliveryResult redeliver() {
         return send(receiver, request, hint);
+    }
+
+    /**
+     * Makes the next attempt now at each listener for which the event is retrying, postponed or pending, and waits for
+     * it. This skips the delay and closes the listener's circuit breaker, but respects a pause and the order. A failure
+     * counts towards {@code maxAttempts} as usual.
+     *
+     * <p>Automatic retries go on during a test. If one has ended the event in the meantime, its outcome is returned.
+     *
+     * @return the new outcome, in which the other listeners keep their previous outcomes
+     * @throws IllegalStateException if no listener gets an attempt, because nothing is left to attempt or because a
+     *     pause or the order holds the event
+     */
+    public DeliveryResult nextAttempt() {
+        Map<UUID, String> unfinished = new HashMap<>();
+        List<ConsumerOutcome> all = new ArrayList<>();
+        for (ConsumerOutcome outcome : outcomes) {
+            if (outcome.unfinished() == null) {
+                all.add(outcome);
+            } else {
+                unfinished.put(outcome.unfinished(), outcome.event());
+            }
+        }
+        Assert.state(
+                !unfinished.isEmpty(),
+                () ->
+                        "Nothing is left to attempt, because no listener is retrying or has postponed the event in this result:\n"
+                                + this);
+        List<ConsumerOutcome> next = Exchange.runNextAttempt(receiver, unfinished);
+        all.addAll(next);
+        DeliveryResult result = new DeliveryResult(receiver, request, hint, List.copyOf(all));
+        Assert.state(
+                next.stream().anyMatch(outcome -> outcome.kind() != Kind.PENDING && outcome.kind() != Kind.DISMISSED),
+                () -> "The event has had no further attempt:\n" + result);
+        return result;
     }
 
     List<ConsumerOutcome> outcomes() {

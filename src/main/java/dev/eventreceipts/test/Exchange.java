@@ -6,6 +6,12 @@ import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.search.EventHistoryService;
 import dev.eventreceipts.outbound.outbox.AttemptEnded;
+import dev.eventreceipts.outbound.outbox.MessageRepository;
+import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.outbound.outbox.OutboxMessage;
+import dev.eventreceipts.outbound.outbox.OutboxMessage.PastAttempt;
+import dev.eventreceipts.outbound.outbox.PauseService;
+import dev.eventreceipts.outbound.outbox.TestKitOperations;
 import dev.eventreceipts.outbound.sender.TargetProperties;
 import dev.eventreceipts.test.ConsumerOutcome.Kind;
 import jakarta.servlet.ServletException;
@@ -17,17 +23,23 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.springframework.mock.web.MockHttpServletResponse;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Sends one request, waits for the listeners, and reports the outcome for each event and consumer. */
+/**
+ * Sends one request or repeats its attempts, waits for the listeners, and reports the outcome for each event and
+ * consumer.
+ */
 final class Exchange {
 
     /**
@@ -36,26 +48,42 @@ final class Exchange {
      */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
+    /** How often the database is asked why an event is still waiting. */
+    static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
+    private static final String TIMEOUT_HINT =
+            "No attempt ended before the timeout. The listener may be busy, its circuit breaker may be open, or another process may be using the same database.";
+
     private static final String DUPLICATE_HINT = "an event with this id was sent before, perhaps by another test";
 
     private final TestedReceiver receiver;
+    private final TestKitOperations outbox;
     private final List<ConsumerOutcome> outcomes = new ArrayList<>();
 
-    /** The new receipts whose listeners are to be called, by their ids. */
+    /** The receipts whose listeners are to be called, by their ids. */
     private final Map<UUID, Awaited> awaited = new HashMap<>();
 
     private record Awaited(String event, String consumer, Duration timeout) {}
 
     private Exchange(TestedReceiver receiver) {
         this.receiver = receiver;
+        this.outbox = receiver.getBean(TestKitOperations.class);
     }
 
-    /**
-     * Sends the request and returns its outcomes. It uses a separate thread, so that the receiver does not join the
-     * test's transaction.
-     */
+    /** Sends the request and returns its outcomes. */
     static List<ConsumerOutcome> run(TestedReceiver receiver, TestedReceiver.Request request) {
-        FutureTask<List<ConsumerOutcome>> task = new FutureTask<>(() -> new Exchange(receiver).sendAndWait(request));
+        return outsideTransaction(() -> new Exchange(receiver).sendAndWait(request));
+    }
+
+    /** Returns the new outcome for each of the unfinished receipts, which map to descriptions of their events. */
+    static List<ConsumerOutcome> runNextAttempt(TestedReceiver receiver, Map<UUID, String> events) {
+        receiver.requireRunning();
+        return outsideTransaction(() -> new Exchange(receiver).attemptAgain(events));
+    }
+
+    /** Does the work in a separate thread, so that the receiver does not join the test's transaction. */
+    static <T> T outsideTransaction(Callable<T> work) {
+        FutureTask<T> task = new FutureTask<>(work);
         new Thread(task, "webhook-tester").start();
         try {
             return task.get();
@@ -71,12 +99,73 @@ final class Exchange {
             throws IOException, ServletException, InterruptedException {
         try (AttemptCollector attempts = receiver.collectAttempts()) {
             readResponse(receiver.post(request));
-            Duration timeout = awaited.values().stream().map(Awaited::timeout).reduce(GRACE, Duration::plus);
-            Map<UUID, AttemptEnded> ended = attempts.await(awaited.keySet(), timeout);
-            awaited.forEach(
-                    (id, each) -> outcomes.add(ConsumerOutcome.afterAttempt(each.event, each.consumer, ended.get(id))));
-            return List.copyOf(outcomes);
+            return awaitOutcomes(attempts, () -> {});
         }
+    }
+
+    private List<ConsumerOutcome> attemptAgain(Map<UUID, String> events) throws InterruptedException {
+        try (AttemptCollector attempts = receiver.collectAttempts()) {
+            List<OutboxMessage> messages =
+                    receiver.getBean(MessageRepository.class).findByIdIn(List.copyOf(events.keySet()));
+            messages.forEach(message -> readMessage(Objects.requireNonNull(events.get(message.id())), message));
+            outbox.skipWait(messages.stream()
+                    .filter(message -> !isPaused(message.consumer()))
+                    .toList());
+            // Other events may open a circuit breaker again before these have had their turn.
+            return awaitOutcomes(attempts, () -> outbox.closeCircuitBreakers(List.copyOf(awaited.keySet())));
+        }
+    }
+
+    private void readMessage(String event, OutboxMessage message) {
+        String consumer = message.consumer();
+        if (MessageState.ON_THE_WAY.contains(message.state())) {
+            awaited.put(
+                    message.id(),
+                    new Awaited(event, consumer, findTimeoutOfListener(consumer).orElse(Duration.ZERO)));
+        } else {
+            String answer = message.findLastFailure().map(PastAttempt::answer).orElse("");
+            outcomes.add(ConsumerOutcome.ended(event, consumer, message.state(), answer));
+        }
+    }
+
+    /** Waits until each awaited receipt has had an attempt, or is held by a pause or by the order. */
+    private List<ConsumerOutcome> awaitOutcomes(AttemptCollector attempts, Runnable beforeEachWait)
+            throws InterruptedException {
+        Duration timeout = awaited.values().stream().map(Awaited::timeout).reduce(GRACE, Duration::plus);
+        long start = System.nanoTime();
+        while (!awaited.isEmpty() && System.nanoTime() - start < timeout.toNanos()) {
+            beforeEachWait.run();
+            Map<UUID, AttemptEnded> ended = attempts.await(awaited.keySet(), CHECK_INTERVAL);
+            Map.copyOf(awaited)
+                    .forEach((id, each) -> findOutcome(id, each, ended.get(id)).ifPresent(outcome -> {
+                        outcomes.add(outcome);
+                        awaited.remove(id);
+                    }));
+        }
+        awaited.forEach(
+                (id, each) -> outcomes.add(ConsumerOutcome.pending(each.event, each.consumer, id, TIMEOUT_HINT)));
+        return List.copyOf(outcomes);
+    }
+
+    private Optional<ConsumerOutcome> findOutcome(UUID id, Awaited receipt, @Nullable AttemptEnded attempt) {
+        if (attempt != null) {
+            return Optional.of(ConsumerOutcome.afterAttempt(receipt.event, receipt.consumer, attempt));
+        }
+        return explainHold(id, receipt.consumer)
+                .map(reason -> ConsumerOutcome.pending(receipt.event, receipt.consumer, id, reason));
+    }
+
+    private Optional<String> explainHold(UUID id, String consumer) {
+        if (isPaused(consumer)) {
+            return Optional.of("The consumer is paused. Resume it first.");
+        }
+        return outbox.findBlocker(id)
+                .map(blocker -> "In STRICT order, it waits until %s is delivered or dismissed. That event is %s."
+                        .formatted(blocker.describeEvent(), blocker.outcome()));
+    }
+
+    private boolean isPaused(String consumer) {
+        return receiver.getBean(PauseService.class).findPaused().contains(consumer);
     }
 
     private void readResponse(MockHttpServletResponse response) {
@@ -112,6 +201,7 @@ final class Exchange {
 
     private void readReceipt(String event, JsonNode receipt) {
         String consumer = receipt.path("consumer").asString();
+        UUID id = UUID.fromString(receipt.path("id").asString());
         Optional<Duration> timeout = findTimeoutOfListener(consumer);
         EventOutcome outcome = EventOutcome.parse(receipt.path("outcome").asString());
         if (receipt.path("duplicates").asLong() > 0) {
@@ -122,10 +212,12 @@ final class Exchange {
         } else if (outcome == EventOutcome.RECORDED) {
             outcomes.add(new ConsumerOutcome(event, consumer, Kind.RECORDED, ""));
         } else if (timeout.isEmpty()) {
+            SentEventsCleaner.register(receiver, id);
             outcomes.add(new ConsumerOutcome(
                     event, consumer, Kind.PENDING, "A test waits only for listeners and handlers."));
         } else {
-            awaited.put(UUID.fromString(receipt.path("id").asString()), new Awaited(event, consumer, timeout.get()));
+            SentEventsCleaner.register(receiver, id);
+            awaited.put(id, new Awaited(event, consumer, timeout.get()));
         }
     }
 

@@ -48,18 +48,25 @@ final class TestedReceiver {
 
     /** Calls the receiver as its servlet filter does, which works with and without a web server. */
     MockHttpServletResponse post(Request request) throws IOException, ServletException {
-        ReceiverContext receiver = receiver();
-        Assert.state(
-                ((ConfigurableApplicationContext) receiver.context()).isRunning(),
-                "The application is not ready yet, or its context is paused or stopped, so no listener runs.");
+        requireRunning();
         var http = new MockHttpServletRequest("POST", request.path);
         http.setQueryString(request.query);
         request.headers.forEach(http::addHeader);
         http.addHeader(HttpHeaders.CONTENT_LENGTH, request.body.length);
         http.setContent(request.body);
         var response = new MockHttpServletResponse();
-        receiver.answer(http, response);
+        receiver().answer(http, response);
         return response;
+    }
+
+    void requireRunning() {
+        Assert.state(
+                ((ConfigurableApplicationContext) receiver().context()).isRunning(),
+                "The application is not ready yet, or its context is paused or stopped, so no listener runs.");
+    }
+
+    boolean isClosed() {
+        return !((ConfigurableApplicationContext) application).isActive();
     }
 
     String path() {

@@ -14,6 +14,8 @@ import io.cloudevents.CloudEvent;
  *
  * <p>The tester needs neither real secrets nor a web server. A listener runs in its own transaction, even in a
  * {@code @Transactional} test, so it does not see the test's uncommitted rows, and its changes are not rolled back.
+ *
+ * <p>After each test, the unfinished events that it has sent are dismissed, and their circuit breakers are closed.
  */
 public final class WebhookTester {
 

@@ -86,6 +86,12 @@ final class CircuitBreaker {
         nextNewProbeAt = Instant.MIN;
     }
 
+    /** Closes the circuit breaker and forgets its failures, although the target has not answered. */
+    synchronized void reset() {
+        failedInARow.clear();
+        isOpen = false;
+    }
+
     private void open() {
         isOpen = true;
         newProbes = 0;

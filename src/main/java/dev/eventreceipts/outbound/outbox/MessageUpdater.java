@@ -393,6 +393,16 @@ class MessageUpdater {
                 .update();
     }
 
+    // The test kit: see TestKitOperations
+
+    /** Makes a pending message due now, unless it has had another attempt since it was read. */
+    void skipWait(OutboxMessage message) {
+        String isWaiting = "state = 'pending' and due_at > current_timestamp and attempts = :attempts";
+        updateIf(isWaiting, List.of(message.id()), "due_at = current_timestamp", LINE_UP)
+                .param("attempts", message.attempts())
+                .update();
+    }
+
     // Parts of statements
 
     private StatementSpec update(List<UUID> ids, String... assignments) {

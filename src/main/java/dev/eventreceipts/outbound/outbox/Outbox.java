@@ -172,6 +172,13 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
         return senders.byTarget().keySet().stream().map(Target::name).toList();
     }
 
+    void resetCircuitBreaker(String target) {
+        TargetWorker worker = workers.get(target);
+        if (worker != null) {
+            worker.resetCircuitBreaker();
+        }
+    }
+
     boolean isCircuitBreakerOpen(String target) {
         TargetWorker worker = workers.get(target);
         return worker != null && worker.isCircuitBreakerOpen();

@@ -34,9 +34,10 @@ class ShopTests {
         String json = """
                 {"id": "evt_%s", "type": "invoice.paid",
                  "data": {"object": {"id": "%s", "customer": "cus_1", "amount_paid": 1200}}}""".formatted(UUID.randomUUID(), invoice);
-        assertThat(webhooks.send("stripe", json)).isDeliveredTo("book-invoices");
+        DeliveryResult result = webhooks.send("stripe", json);
+        assertThat(result).isDeliveredTo("book-invoices");
 
-        assertThat(webhooks.send("stripe", json)).isDuplicate();
+        assertThat(result.redeliver()).isDuplicate();
         String sql = "select cents from booking where invoice = ?";
         assertThat(jdbc.queryForList(sql, Long.class, invoice)).containsExactly(1200L);
     }

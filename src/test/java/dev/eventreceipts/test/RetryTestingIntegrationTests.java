@@ -1,0 +1,266 @@
+package dev.eventreceipts.test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.eventreceipts.EventOrder;
+import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.RateLimitedException;
+import dev.eventreceipts.RetryLaterException;
+import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.autoconfigure.ReceiverContext;
+import dev.eventreceipts.outbound.outbox.Outbox;
+import dev.eventreceipts.outbound.outbox.PauseService;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
+import org.springframework.test.context.TestContextManager;
+import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.transaction.annotation.Transactional;
+
+/** Further attempts within a test, and the cleanup after it. */
+@DirtiesContext
+@SpringBootTest(
+        classes = RetryTestingIntegrationTests.Application.class,
+        properties = {
+            "spring.config.name=none",
+            "spring.jpa.open-in-view=false",
+            "event-receipts.producers.stripe.secrets=${STRIPE_WEBHOOK_SECRET}"
+        })
+class RetryTestingIntegrationTests {
+
+    private static final Set<String> tickets = ConcurrentHashMap.newKeySet();
+
+    @Autowired
+    WebhookTester webhooks;
+
+    @Autowired
+    ReceiverContext receiver;
+
+    private final String ticket = UUID.randomUUID().toString();
+
+    record Ticket(String id) {}
+
+    @DynamicPropertySource
+    static void addSettings(DynamicPropertyRegistry settings) {
+        String url = PostgresServer.newDatabase();
+        settings.add("spring.datasource.url", () -> url);
+    }
+
+    static class Listeners {
+
+        @WebhookListener(
+                id = "add-comments",
+                from = "stripe",
+                type = {"comment", "shared"},
+                versions = "*",
+                key = "id",
+                order = EventOrder.STRICT)
+        void addComment(Ticket ticket) {
+            requireTicket(ticket);
+        }
+
+        @WebhookListener(id = "index", from = "stripe", type = "shared", versions = "*", key = "id")
+        void index(Ticket ticket) {
+            requireTicket(ticket);
+        }
+
+        @WebhookListener(id = "audit", from = "stripe", type = "shared", versions = "*")
+        void audit() {}
+
+        @WebhookListener(id = "send-mail", from = "stripe", type = "mail", versions = "*", maxAttempts = "3")
+        void sendMail() {
+            throw new IllegalStateException("the mail server is down");
+        }
+
+        @WebhookListener(id = "call-api", from = "stripe", type = "call", versions = "*")
+        void callApi() {
+            throw new RateLimitedException(Duration.ofHours(1));
+        }
+
+        private static void requireTicket(Ticket ticket) {
+            if (!tickets.contains(ticket.id())) {
+                throw new RetryLaterException(Duration.ofHours(1));
+            }
+        }
+    }
+
+    @EnableAutoConfiguration(exclude = DataJpaRepositoriesAutoConfiguration.class)
+    @Import({Listeners.class, WebhookTesterIntegrationTests.WithoutValidator.class})
+    static class Application {}
+
+    @Test
+    @Transactional
+    void nextAttemptSkipsTheWaitEvenInATransactionalTest() {
+        DeliveryResult result = send("comment");
+        assertThat(result).isPostponedBy("add-comments");
+
+        tickets.add(ticket);
+
+        assertThat(result.nextAttempt()).isDeliveredTo("add-comments");
+    }
+
+    @Test
+    void failureIsNotAPostponement() {
+        assertThatThrownBy(() -> assertThat(send("mail")).isPostponedBy("send-mail"))
+                .hasMessageContaining("is retrying in send-mail");
+    }
+
+    @Test
+    void nextAttemptsUseUpMaxAttempts() {
+        DeliveryResult result = send("mail");
+
+        assertThat(result.nextAttempt().nextAttempt()).hasFailedIn("send-mail", "the mail server is down");
+    }
+
+    @Test
+    void nextAttemptCallsEachUnfinishedListener() {
+        DeliveryResult result = send("shared").nextAttempt();
+        assertThat(result).isPostponedBy("add-comments").isPostponedBy("index").isDeliveredTo("audit");
+        tickets.add(ticket);
+
+        assertThat(result.nextAttempt()).isDeliveredTo("add-comments", "index", "audit");
+    }
+
+    @Test
+    void nextAttemptPassesAnOpenCircuitBreaker() {
+        assertThat(openCircuitBreaker().nextAttempt()).isPostponedBy("call-api");
+
+        assertThat(isCircuitBreakerOpen()).isFalse();
+    }
+
+    @Test
+    void nextAttemptRespectsAPause() {
+        DeliveryResult result = send("shared");
+        tickets.add(ticket);
+        PauseService pauses = receiver.context().getBean(PauseService.class);
+        pauses.pause("index", "ada", null);
+        try {
+            DeliveryResult next = result.nextAttempt();
+
+            assertThat(next).isDeliveredTo("add-comments");
+            assertThatIllegalStateException()
+                    .isThrownBy(next::nextAttempt)
+                    .withMessageContaining("index: The consumer is paused");
+        } finally {
+            pauses.resume("index", "ada", null);
+        }
+    }
+
+    @Test
+    void nextAttemptRespectsTheOrder() {
+        send("comment");
+        DeliveryResult second = send("comment");
+
+        assertThatIllegalStateException()
+                .isThrownBy(second::nextAttempt)
+                .withMessageContaining("In STRICT order, it waits until the event evt_");
+    }
+
+    @Test
+    void nextAttemptReturnsTheOutcomeOfAnEventThatHasEndedMeanwhile() {
+        DeliveryResult first = send("comment");
+        DeliveryResult second = send("comment");
+        tickets.add(ticket);
+        first.nextAttempt();
+        await().until(() -> states().equals(List.of("confirmed", "confirmed")));
+
+        assertThat(second.nextAttempt()).isDeliveredTo("add-comments");
+    }
+
+    @Test
+    void deliveredEventHasNothingLeftToAttempt() {
+        tickets.add(ticket);
+
+        assertThatIllegalStateException()
+                .isThrownBy(send("comment")::nextAttempt)
+                .withMessageContainingAll("Nothing is left to attempt", "is delivered to add-comments");
+    }
+
+    @Test
+    void unfinishedEventsAreDismissedAfterATest() {
+        runAsAnotherTest(() -> {
+            send("shared");
+            send("comment");
+        });
+
+        assertThat(states()).containsExactly("confirmed", "dismissed", "dismissed", "dismissed");
+    }
+
+    @Test
+    void eventOfAnotherTestIsNotDismissed() {
+        DeliveryResult own = send("call");
+
+        runAsAnotherTest(() -> {
+            own.redeliver();
+            send("call");
+        });
+
+        assertThat(states()).containsExactly("dismissed", "pending");
+    }
+
+    @Test
+    void circuitBreakerIsClosedAfterATest() {
+        runAsAnotherTest(this::openCircuitBreaker);
+
+        assertThat(isCircuitBreakerOpen()).isFalse();
+    }
+
+    /** Runs the body in its own thread between Spring's callbacks, like a test that runs in parallel. */
+    private void runAsAnotherTest(Runnable body) {
+        Exchange.outsideTransaction(() -> {
+            var manager = new TestContextManager(getClass());
+            var method = getClass().getDeclaredMethod("runAsAnotherTest", Runnable.class);
+            manager.beforeTestMethod(this, method);
+            body.run();
+            manager.afterTestMethod(this, method, null);
+            return true;
+        });
+    }
+
+    private DeliveryResult openCircuitBreaker() {
+        for (int i = 0; i < 4; i++) {
+            send("call");
+        }
+        DeliveryResult fifth = send("call");
+        assertThat(isCircuitBreakerOpen()).isTrue();
+        return fifth;
+    }
+
+    private boolean isCircuitBreakerOpen() {
+        String target = jdbc().queryForObject(
+                        "select max(target) from event_receipts_outbox where consumer = 'call-api'", String.class);
+        return Boolean.TRUE.equals(ReflectionTestUtils.invokeMethod(
+                receiver.context().getBean(Outbox.class), "isCircuitBreakerOpen", String.valueOf(target)));
+    }
+
+    private List<String> states() {
+        return jdbc().query("""
+                select m.state from event_receipts_outbox m join event_receipts_receipt r on r.id = m.receipt
+                    join event_receipts_event e on e.id = r.event
+                where e.subject = ? order by m.state""", (row, number) -> row.getString(1), ticket);
+    }
+
+    private JdbcTemplate jdbc() {
+        return receiver.context().getBean(JdbcTemplate.class);
+    }
+
+    private DeliveryResult send(String type) {
+        return webhooks.send("stripe", """
+                {"id": "evt_%s", "type": "%s", "data": {"object": {"id": "%s"}}}""".formatted(UUID.randomUUID(), type, ticket));
+    }
+}
