@@ -1,5 +1,6 @@
 package dev.eventreceipts.console;
 
+import org.springframework.util.StringUtils;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.outbound.outbox.DecisionService;
 import dev.eventreceipts.outbound.outbox.DecisionService.Command;
@@ -128,9 +129,9 @@ class DecisionPages {
     }
 
     @PostMapping("/console/consumer")
-    String pauseOrResume(@RequestParam String id, @RequestParam boolean paused, RedirectAttributes next) {
+    String pauseOrResume(@RequestParam String id, @RequestParam boolean paused, @RequestParam(defaultValue = "") String reason, RedirectAttributes next) {
         if (paused) {
-            pauses.pause(id, CurrentOperator.actingAs(null), null);
+            pauses.pause(id, CurrentOperator.actingAs(null), StringUtils.hasText(reason) ? reason : null);
         } else {
             pauses.resume(id, CurrentOperator.actingAs(null), null);
         }

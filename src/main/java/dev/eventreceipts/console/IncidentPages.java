@@ -1,5 +1,6 @@
 package dev.eventreceipts.console;
 
+import dev.eventreceipts.operations.replay.MissedEventService;
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.operations.incident.Incident;
 import dev.eventreceipts.operations.incident.IncidentService;
@@ -50,6 +51,7 @@ class IncidentPages {
     private final TargetStatusService reports;
     private final MessageRepository messages;
     private final DatabaseClock clock;
+    private final MissedEventService missed;
 
     IncidentPages(
             IncidentService incidents,
@@ -59,7 +61,7 @@ class IncidentPages {
             DismissalService dismissals,
             TargetStatusService reports,
             MessageRepository messages,
-            DatabaseClock clock) {
+            DatabaseClock clock, MissedEventService missed) {
         this.incidents = incidents;
         this.groups = groups;
         this.diagnosis = diagnosis;
@@ -68,6 +70,7 @@ class IncidentPages {
         this.reports = reports;
         this.messages = messages;
         this.clock = clock;
+this.missed = missed;
     }
 
     @GetMapping("/incidents")
@@ -102,6 +105,9 @@ class IncidentPages {
                 .map(Group::firstSeenAt)
                 .reduce(incident.startedAt(), BinaryOperator.minBy(Instant::compareTo));
         addReplay(latest, incident.cause(), start, Objects.requireNonNullElse(incident.closedAt(), Instant.MAX), model);
+if (incident.isAboutMissedEvents()) {
+missed.find(incident.subject()).stream().filter(gap -> gap.cause().equals(incident.cause())).forEach(gap -> model.addAttribute("missedPeriod", gap.period()));
+}
         if (incident.isAboutMessages() && incident.isOpen()) {
             addBacklogs(incident, model);
         }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.incident;
 
+import dev.eventreceipts.operations.replay.MissedEventService;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.eventreceipts.core.detection.Finding;
@@ -104,6 +105,12 @@ public record Incident(
     @JsonIgnore
     public boolean isAboutGap() {
         return kind == IncidentKind.SECRET_MISMATCH || (kind == IncidentKind.EVENTS_MISSING && cause.isEmpty());
+    }
+
+    /** Whether the incident is about stored events that its subject, a consumer, has missed, as during a rollback. */
+    @JsonIgnore
+    public boolean isAboutMissedEvents() {
+        return kind == IncidentKind.EVENTS_MISSING && cause.startsWith(MissedEventService.CAUSE_PREFIX);
     }
 
     /** Whether the incident is about records that Kafka has removed before they were read. */

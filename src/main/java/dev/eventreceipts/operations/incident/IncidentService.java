@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.incident;
 
+import dev.eventreceipts.operations.replay.MissedEventService;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.core.rejection.RejectionCause;
 import dev.eventreceipts.core.traffic.ProducerActivity;
@@ -36,6 +37,7 @@ public class IncidentService {
     private final ProducerActivity activity;
     private final AuditLog audit;
     private final Database database;
+    private final MissedEventService missed;
 
     IncidentService(
             IncidentTable table,
@@ -43,13 +45,14 @@ public class IncidentService {
             RejectionGroupService rejections,
             ProducerActivity activity,
             AuditLog audit,
-            Database database) {
+            Database database, MissedEventService missed) {
         this.table = table;
         this.watcher = watcher;
         this.rejections = rejections;
         this.activity = activity;
         this.audit = audit;
         this.database = database;
+this.missed = missed;
     }
 
     /**
@@ -134,7 +137,7 @@ public class IncidentService {
     }
 
     /**
-     * Closes an incident about deliveries that were not stored (see {@link Incident#isAboutGap}), because an operator
+     * Closes an incident about deliveries that were not stored (see {@link Incident#isAboutGap}) or about events that a consumer has missed, because an operator
      * states that no events are missing any more.
      *
      * @param shownCount the incident's count when the person decided; null for any count
@@ -144,16 +147,11 @@ public class IncidentService {
         Incident incident = get(id).incident();
         ProblemType.INVALID_PARAMETER.throwIf(!StringUtils.hasText(reason), "Give a reason.");
         ProblemType.INVALID_PARAMETER.throwIf(
-                !incident.isAboutGap(),
+                !incident.isAboutGap() && !incident.isAboutMissedEvents(),
                 "This incident closes by itself. Repair its cause, or dismiss its rejections or messages.");
         return incident.isOpen()
                 && database.inWriteTransaction(() -> {
-                    boolean isClosed = activity.findGaps(incident.subject()).stream()
-                            .filter(gap -> gap.kind() == incident.kind())
-                            .filter(gap -> shownCount == null || gap.deliveries() == shownCount)
-                            .findFirst()
-                            .map(activity::closeGap)
-                            .orElse(false);
+                    boolean isClosed = close(incident, shownCount);
                     if (isClosed) {
                         audit.add(
                                 operator,
@@ -163,6 +161,18 @@ public class IncidentService {
                                 incident.subject());
                     }
                     return isClosed;
-                });
+});
+}
+
+private boolean close(Incident incident, @Nullable Long shownCount) {
+if (incident.isAboutMissedEvents()) {
+return (shownCount == null || shownCount == incident.count()) && missed.dismiss(incident.subject(), incident.cause());
+}
+return activity.findGaps(incident.subject()).stream()
+                            .filter(gap -> gap.kind() == incident.kind())
+                            .filter(gap -> shownCount == null || gap.deliveries() == shownCount)
+                            .findFirst()
+                            .map(activity::closeGap)
+                            .orElse(false);
     }
 }

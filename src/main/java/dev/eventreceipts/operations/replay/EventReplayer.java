@@ -1,5 +1,8 @@
 package dev.eventreceipts.operations.replay;
 
+import dev.eventreceipts.core.revision.SubscriptionGap;
+import dev.eventreceipts.core.ledger.StoredReceipt;
+import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.DeliveryState;
@@ -52,12 +55,15 @@ class EventReplayer {
     /** The result of an event that gets a receipt, but does not meet the contract's {@code when}. */
     static final String FILTERED = "filtered";
 
+private static final Set<EventOutcome> NOT_HANDLED = Set.of(EventOutcome.RECORDED, EventOutcome.FILTERED, EventOutcome.DISMISSED);
+
     private final Ledger ledger;
     private final RejectionRepository rejections;
     private final RejectionStore rejectionStore;
     private final ProducerRegistry producers;
     private final DryRunService dryRuns;
     private final RejectionResolver resolver;
+    private final ReceiptRepository receipts;
 
     EventReplayer(
             Ledger ledger,
@@ -65,13 +71,14 @@ class EventReplayer {
             RejectionStore rejectionStore,
             ProducerRegistry producers,
             DryRunService dryRuns,
-            RejectionResolver resolver) {
+            RejectionResolver resolver, ReceiptRepository receipts) {
         this.ledger = ledger;
         this.rejections = rejections;
         this.rejectionStore = rejectionStore;
         this.producers = producers;
         this.dryRuns = dryRuns;
         this.resolver = resolver;
+this.receipts = receipts;
     }
 
     /**
@@ -93,6 +100,15 @@ class EventReplayer {
          */
         UUID countingKey() {
             return isRejected() ? event.contentId() : receiptId();
+        }
+
+        /** Whether the gap has interrupted the subscription to this event's type and producer. */
+        boolean isConcernedBy(SubscriptionGap gap) {
+            return gap.concerns(event.event().type(), event.delivery().producer());
+        }
+
+        private boolean arrivedDuring(SubscriptionGap gap) {
+            return !arrivalOf(event).isBefore(gap.from()) && arrivalOf(event).isBefore(gap.to());
         }
 
         /** See {@link ReplayJob#results}. */
@@ -162,6 +178,21 @@ class EventReplayer {
         return unprocessed.stream()
                 .filter(item -> item.hasOwnRejection || !isCovered(item, earlier))
                 .toList();
+    }
+
+    /** Finds the consumers that have handled, or may still handle, those of the events that were missed in a gap. */
+    Set<String> findHandlers(List<Item> unprocessed, List<SubscriptionGap> gaps) {
+        List<UUID> missed = unprocessed.stream()
+                .filter(item -> gaps.stream().anyMatch(gap -> item.isConcernedBy(gap) && item.arrivedDuring(gap)))
+                .map(item -> Ids.lowest(item.receiptId()))
+                .toList();
+        if (missed.isEmpty()) {
+            return Set.of();
+        }
+        return receipts.findAll(Conditions.idIn(ledger.findReceiptIds(missed))).stream()
+                .filter(receipt -> !NOT_HANDLED.contains(receipt.outcome()))
+                .map(StoredReceipt::consumer)
+                .collect(Collectors.toSet());
     }
 
     private boolean isUnprocessed(Item item) {

@@ -1,5 +1,12 @@
 package dev.eventreceipts.operations.replay;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Optional;
+import java.util.Objects;
+import dev.eventreceipts.operations.replay.GapCountTable.Count;
+import dev.eventreceipts.core.detection.IncidentKind;
+import dev.eventreceipts.core.detection.IncidentDetector;
+import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.SubscriptionChanged;
 import dev.eventreceipts.core.revision.SubscriptionGap;
@@ -22,111 +29,150 @@ import org.springframework.stereotype.Service;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Finds the events that a consumer has missed during a {@link SubscriptionGap}, so that a person can replay them. */
+/**
+ * Reports the events that a consumer has missed during a {@link SubscriptionGap}, until a person replays them or
+ * dismisses the incident. Counting searches the gap's period, so the count is stored, and only a replay changes it.
+ */
 @Service
-public class MissedEventService {
+public class MissedEventService implements IncidentDetector {
 
-    /** How long a gap is reported. Nobody may want its events, and each report searches its period. */
-    private static final Duration REPORTING_PERIOD = Duration.ofDays(30);
+    /** How the {@link Finding#cause} of a gap begins. */
+    public static final String CAUSE_PREFIX = "subscription-gap:";
 
-    private static final Duration COUNTING_TIME = Duration.ofMillis(500);
+    private static final Duration COUNTING_TIME = Duration.ofSeconds(1);
 
     /** Extends a gap, because a delivery that was validated just before its end is stored a little later. */
     private static final Duration RECORDING_TIME = Duration.ofSeconds(10);
 
-    private static final Logger log = LoggerFactory.getLogger(MissedEventService.class);
-
     private final ContractRegistry contracts;
     private final ReplayJobKind steps;
     private final ReplayService replays;
+    private final GapCountTable counts;
     private final DatabaseClock clock;
 
-    /** The consumers whose gap this instance has ended, and not logged yet. */
-    private final Set<String> returned = ConcurrentHashMap.newKeySet();
+    /** The periods of closed gaps. They never open again, so they need no more queries. */
+    private final Set<EventFilter> closed = ConcurrentHashMap.newKeySet();
 
-    /** The period to replay, and how many events were missed in it. */
-    public record Missed(EventFilter period, ReplayPreview preview) {
+    /**
+     * The period to replay, and how many events were missed in it.
+     *
+     * @param cause identifies the gap's incident among those of its consumer
+     * @param warning see {@link ReplayPreview#warning}
+     */
+    public record Missed(String cause, EventFilter period, long total, boolean complete, @Nullable String warning) {
 
         /** Continues a sentence that begins with the consumer, such as "has missed 5 events". */
         public String summary() {
-            long total = preview.total();
             if (total == 0) {
                 return "may have missed events";
             }
-            return "has missed %s%s event%s"
-                    .formatted(preview.complete() ? "" : "at least ", total, total == 1 ? "" : "s");
+            return "has missed %s%s event%s".formatted(complete ? "" : "at least ", total, total == 1 ? "" : "s");
         }
     }
 
-    MissedEventService(ContractRegistry contracts, ReplayJobKind steps, ReplayService replays, DatabaseClock clock) {
+    MissedEventService(ContractRegistry contracts, ReplayJobKind steps, ReplayService replays, GapCountTable counts, DatabaseClock clock) {
         this.contracts = contracts;
         this.steps = steps;
         this.replays = replays;
+        this.counts = counts;
         this.clock = clock;
     }
 
-    /** The consumer's gaps of the last 30 days whose events have not been replayed, oldest first. */
+    @Override
+    public List<Finding> detect() {
+        return findMissed(contracts.findGaps()).stream().map(MissedEventService::describe).toList();
+    }
+
+    /** The consumer's gaps that have been neither replayed nor dismissed, oldest first. */
     public List<Missed> find(String consumer) {
-        if (contracts.current().find(consumer).isEmpty()) {
-            return List.of();
-        }
-        Instant oldest = clock.instant().minus(REPORTING_PERIOD);
-        return contracts.findGaps(consumer).stream()
-                .filter(gap -> gap.to().isAfter(oldest))
+        return findMissed(contracts.findGaps(consumer));
+    }
+
+    /** Closes a gap without a replay. Returns false if it was closed already. */
+    public boolean dismiss(String consumer, String cause) {
+        return counts.store(consumer, cause, Count.NOTHING_MISSING);
+    }
+
+    private List<Missed> findMissed(List<SubscriptionGap> gaps) {
+        return gaps.stream()
+                .filter(gap -> !closed.contains(periodOf(gap)))
                 .sorted(Comparator.comparing(SubscriptionGap::from))
-                .map(gap -> count(consumer, gap))
-                .filter(missed ->
-                        missed.preview.total() > 0 || (!missed.preview.complete() && !isReplayed(missed.period)))
+                .flatMap(gap -> findCount(gap).filter(Count::isOpen)
+                        .map(count -> new Missed(causeOf(gap), periodOf(gap), count.total(), count.complete(), count.warning()))
+                        .stream())
                 .toList();
     }
 
-    private Missed count(String consumer, SubscriptionGap gap) {
-        var period =
-                new EventFilter(consumer, null, null, null, gap.from(), gap.to().plus(RECORDING_TIME));
-        return new Missed(period, steps.preview(period, COUNTING_TIME, item -> isMissed(item, gap)));
+    /** Returns the gap's stored count, or counts its events if there is none or a replay has finished since. */
+    private Optional<Count> findCount(SubscriptionGap gap) {
+        Optional<Count> stored = counts.find(gap.consumer(), causeOf(gap));
+        if (stored.isPresent() && !stored.get().isOpen()) {
+            closed.add(periodOf(gap));
+            return stored;
+        }
+        List<ReplayJob> finished = findFinishedReplays(gap);
+        boolean isCurrent = stored.isPresent() && !lastEndOf(finished).isAfter(stored.get().lastReplayAt());
+        if (isCurrent || contracts.current().find(gap.consumer()).isEmpty()) {
+            return stored;
+        }
+        if (clock.instant().isBefore(gap.to().plus(RECORDING_TIME))) {
+            // The count may still grow, so it is not stored yet.
+            return Optional.of(count(gap, finished)).filter(count -> count.total() > 0);
+        }
+        counts.store(gap.consumer(), causeOf(gap), count(gap, finished));
+        return counts.find(gap.consumer(), causeOf(gap));
+    }
+
+    private Count count(SubscriptionGap gap, List<ReplayJob> finished) {
+        ReplayPreview preview = steps.preview(periodOf(gap), COUNTING_TIME, item -> isMissed(item, gap));
+        if (preview.total() == 0 && finished.stream().anyMatch(replay -> covers(replay, gap))) {
+            return Count.NOTHING_MISSING; // Also if the period is too long to be counted completely.
+        }
+        return new Count(preview.total(), preview.complete(), preview.warning(), lastEndOf(finished));
+    }
+
+    /** The finished replays that may have given the consumer events of the gap. */
+    private List<ReplayJob> findFinishedReplays(SubscriptionGap gap) {
+        return replays.findLatest().stream()
+                .filter(replay -> replay.state() == Job.State.FINISHED && replay.createdAt().isAfter(gap.to()))
+                .filter(replay -> replay.selection().mayReach(gap.consumer()))
+                .toList();
+    }
+
+    private static Instant lastEndOf(List<ReplayJob> finished) {
+        return finished.stream().map(replay -> Objects.requireNonNull(replay.endedAt())).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
+    }
+
+    private static boolean covers(ReplayJob replay, SubscriptionGap gap) {
+        EventFilter filter = replay.selection().events();
+        return filter != null && filter.selectsAllBetween(gap.from(), gap.to());
     }
 
     private static boolean isMissed(Item item, SubscriptionGap gap) {
-        return !item.hasOwnRejection()
-                && gap.concerns(
-                        item.event().event().type(), item.event().delivery().producer());
+        return !item.hasOwnRejection() && item.isConcernedBy(gap);
     }
 
-    private boolean isReplayed(EventFilter period) {
-        return replays.findLatest().stream()
-                .anyMatch(replay -> replay.state() == Job.State.FINISHED
-                        && period.equals(replay.selection().events()));
+    private static EventFilter periodOf(SubscriptionGap gap) {
+        return new EventFilter(gap.consumer(), null, null, null, gap.from(), gap.to().plus(RECORDING_TIME));
     }
 
-    /** Only notes the consumer, because all instances wait for the transaction that publishes this event. */
-    @EventListener
-    void noteReturn(SubscriptionChanged change) {
-        if (change.endsGap()) {
-            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                @Override
-                public void afterCommit() {
-                    returned.add(change.consumer());
-                }
-            });
-        }
+    private static String causeOf(SubscriptionGap gap) {
+        return CAUSE_PREFIX + gap.first().number() + "-" + gap.after().number();
     }
 
-    @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS)
-    void warnAboutReturnedConsumers() {
-        for (String consumer : List.copyOf(returned)) {
-            find(consumer).forEach(MissedEventService::warn);
-            returned.remove(consumer);
-        }
-    }
-
-    private static void warn(Missed missed) {
+    private static Finding describe(Missed missed) {
         EventFilter period = missed.period;
-        log.warn(
-                "The consumer {} {} while its subscription was interrupted, for example by a rollback. To process them, choose Replay this period on the consumer's page in the console, or POST {} to /replays{}",
+        String request = "{\"events\": {\"consumer\": \"%s\", \"from\": \"%s\", \"to\": \"%s\"}}"
+                .formatted(period.consumer(), period.from(), period.to());
+        return new Finding(
+                IncidentKind.EVENTS_MISSING,
                 period.consumer(),
-                missed.summary(),
-                "{\"events\": {\"consumer\": \"%s\", \"from\": \"%s\", \"to\": \"%s\"}}"
-                        .formatted(period.consumer(), period.from(), period.to()),
-                missed.preview.warning() == null ? "" : ". " + missed.preview.warning());
+                missed.cause,
+                "The consumer %s %s".formatted(period.consumer(), missed.summary()),
+                ("Its subscription was interrupted, for example by a rollback. %sTo process the events, choose Replay this"
+                        + " period in the console, or POST %s to /replays. If the consumer is paused, replay before you resume it.")
+                        .formatted(missed.warning == null ? "" : missed.warning + " ", request),
+                missed.total,
+                Objects.requireNonNull(period.from()));
     }
 }

@@ -1,5 +1,9 @@
 package dev.eventreceipts.operations.replay;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import dev.eventreceipts.core.revision.SubscriptionGap;
+import java.util.TreeSet;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.rejection.Rejection;
@@ -145,14 +149,15 @@ class ReplayJobKind implements JobKind<Selection> {
         long deadline = System.nanoTime() + timeLimit.toNanos();
         Set<UUID> counted = new HashSet<>();
         Map<String, Long> results = new TreeMap<>();
+List<SubscriptionGap> gaps = contracts.findGaps(consumer.id());
+Set<String> handlers = new TreeSet<>();
         Instant oldest = null;
         String cursor = null;
         do {
             MergedPage page = events.read(filter, consumer, new Paging(Paging.MAX_LIMIT, cursor));
-            for (Item item : eventReplayer.findUnprocessed(page, consumer, snapshot)) {
-                if (!isCounted.test(item)) {
-                    continue;
-                }
+            List<Item> items = eventReplayer.findUnprocessed(page, consumer, snapshot).stream().filter(isCounted).toList();
+handlers.addAll(eventReplayer.findHandlers(items, gaps));
+for (Item item : items) {
                 if (counted.isEmpty()) {
                     oldest = item.event().arrivedAt();
                 }
@@ -162,7 +167,13 @@ class ReplayJobKind implements JobKind<Selection> {
             }
             cursor = page.next();
         } while (cursor != null && System.nanoTime() - deadline < 0);
-        return new ReplayPreview(counted.size(), cursor == null, results, oldest, findWarning(filter.consumer()));
+        String warning = Stream.of(describeHandlers(consumer.id(), handlers), findWarning(consumer.id())).filter(Objects::nonNull).collect(Collectors.joining(" "));
+return new ReplayPreview(counted.size(), cursor == null, results, oldest, warning.isEmpty() ? null : warning);
+}
+
+private static @Nullable String describeHandlers(String consumer, Set<String> handlers) {
+if (handlers.isEmpty()) { return null; }
+return "Events that %1$s has missed went to %2$s. If the work of %1$s was done there, a replay would repeat its effects.".formatted(consumer, String.join(" and ", handlers));
     }
 
     /**

@@ -43,6 +43,12 @@ public record Selection(
         return new Selection(null, new EventFilter(consumer, null, null, null, from, to));
     }
 
+    /** Whether the replay may give events to this consumer, because it is not limited to another one. */
+    boolean mayReach(String consumer) {
+        String only = events != null ? events.consumer() : Objects.requireNonNull(rejections).consumer();
+        return only == null || only.isEmpty() || only.equals(consumer);
+    }
+
     /** @throws NullPointerException if this selects a consumer's events */
     Specification<Rejection> openRejections() {
         return Objects.requireNonNull(rejections).openRejections();
@@ -75,6 +81,11 @@ public record Selection(
                     schemaVersion,
                     from,
                     end().before(limit).time());
+        }
+
+        boolean selectsAllBetween(Instant first, Instant last) {
+            boolean hasOnlyPeriod = source == null && type == null && schemaVersion == null;
+            return hasOnlyPeriod && !start().time().isAfter(first) && !end().time().isBefore(last);
         }
 
         boolean isReversed() {

@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.search;
 
+import dev.eventreceipts.outbound.outbox.PauseService.Pause;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.Condition;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *     overtake each other
  * @param deliverTo the name of the target that gets each recorded event; absent if there is none
  * @param parts each document or method; absent if there is only one
+ * @param pause absent unless the consumer is paused
  */
 @Schema(name = "ConsumerContract")
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -40,9 +42,9 @@ record ConsumerView(
         List<Field> reads,
         @Nullable Ordering order,
         @Nullable String deliverTo,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ContractPart> parts) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ContractPart> parts, @Nullable Pause pause) {
 
-    static ConsumerView of(ConsumerContract contract) {
+    static ConsumerView of(ConsumerContract contract, @Nullable Pause pause) {
         boolean isSingle = contract.parts().size() == 1;
         ContractPart first = contract.parts().get(0);
         return new ConsumerView(
@@ -55,6 +57,6 @@ record ConsumerView(
                 isSingle ? first.reads() : List.of(),
                 contract.order(),
                 contract.deliverTo(),
-                isSingle ? List.of() : contract.parts());
+                isSingle ? List.of() : contract.parts(), pause);
     }
 }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.search;
 
+import dev.eventreceipts.outbound.outbox.PauseService;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
@@ -48,6 +49,7 @@ class QueryController {
     private final UsageService usages;
     private final EventTypeService types;
     private final ExportAudit exports;
+    private final PauseService pauses;
 
     QueryController(
             EventHistoryService histories,
@@ -58,7 +60,7 @@ class QueryController {
             ContractRegistry contracts,
             UsageService usages,
             EventTypeService types,
-            ExportAudit exports) {
+            ExportAudit exports, PauseService pauses) {
         this.histories = histories;
         this.receipts = receipts;
         this.search = search;
@@ -68,6 +70,7 @@ class QueryController {
         this.usages = usages;
         this.types = types;
         this.exports = exports;
+this.pauses = pauses;
     }
 
     /** Receipts, newest first. */
@@ -185,14 +188,18 @@ class QueryController {
     Consumers listConsumers() {
         return new Consumers(
                 new Page<>(
-                        contracts.current().all().stream().map(ConsumerView::of).toList(), null),
+                        contracts.current().all().stream().map(this::toView).toList(), null),
                 contracts.problem().orElse(null));
     }
 
     /** A consumer's active contract. */
     @GetMapping("/consumers/{id}")
     ConsumerView getConsumer(@PathVariable String id) {
-        return ConsumerView.of(findContract(id));
+        return toView(findContract(id));
+}
+
+private ConsumerView toView(ConsumerContract contract) {
+return ConsumerView.of(contract, pauses.find(contract.id()).orElse(null));
     }
 
     private ConsumerContract findContract(String id) {

@@ -237,16 +237,17 @@ class OutboxDetector implements IncidentDetector {
 
     private Finding describePause(PauseService.Pause pause, List<Route> unfinished) {
         CappedCount waiting = counts.countOnTheWay(pause.consumer(), unfinished);
+String ended = pauses.hasConsumerEnded(pause) ? " The consumer has ended, because no running instance declares it, so it misses new events."
++ " When it is deployed again, replay them before you resume it." : "";
         return new Finding(
                 IncidentKind.CONSUMER_PAUSED,
                 pause.consumer(),
                 pause.consumer() + " is paused",
-                "%s paused it at %s. %s %s waiting until it is resumed."
+                "%s %s %s waiting until it is resumed.%s"
                         .formatted(
-                                pause.operator(),
-                                Finding.format(pause.since()),
+                                pause.describe(),
                                 waiting.withNoun("event"),
-                                waiting.value() == 1 ? "is" : "are"),
+                                waiting.value() == 1 ? "is" : "are", ended),
                 waiting.value(),
                 pause.since());
     }

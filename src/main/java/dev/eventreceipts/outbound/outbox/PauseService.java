@@ -1,5 +1,12 @@
 package dev.eventreceipts.outbound.outbox;
 
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.Optional;
+import dev.eventreceipts.core.detection.Finding;
+import org.springframework.util.StringUtils;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.database.Database;
@@ -19,14 +26,23 @@ import org.springframework.stereotype.Service;
  * ordering key or leased. Workers read the pauses in each transaction that could do so, so no instance can miss one.
  */
 @Service
-public class PauseService {
+public class PauseService implements SmartInitializingSingleton {
+
+private static final Logger log = LoggerFactory.getLogger(PauseService.class);
 
     private final Database database;
     private final JdbcTemplate jdbc;
     private final ContractRegistry contracts;
     private final AuditLog audit;
 
-    record Pause(String consumer, String operator, Instant since) {}
+    /** Who has paused a consumer, when, and why. */
+    public record Pause(@JsonIgnore String consumer, String operator, Instant since, @Nullable String reason) {
+
+        String describe() {
+            String why = StringUtils.hasText(reason) ? ", with the reason \"%s\"".formatted(StringUtils.truncate(reason.replaceAll("\\p{Cntrl}+", " "), 500)) : "";
+            return "%s paused it at %s%s.".formatted(operator, Finding.format(since), why);
+        }
+    }
 
     PauseService(Database database, JdbcTemplate jdbc, ContractRegistry contracts, AuditLog audit) {
         this.database = database;
@@ -66,12 +82,12 @@ public class PauseService {
         }
         String insert = "insert into event_receipts_pause (consumer) values (?)";
         String update =
-                "update event_receipts_pause set paused = ?, operator = ?, changed_at = current_timestamp where consumer = ? and paused <> ?";
+                "update event_receipts_pause set paused = ?, operator = ?, reason = ?, changed_at = current_timestamp where consumer = ? and paused <> ?";
         database.runInWriteTransaction(() -> {
             if (isPaused) {
                 database.shared().insertMissing(insert, List.<@Nullable Object[]>of(new Object[] {consumer}));
             }
-            if (jdbc.update(update, isPaused, operator, consumer, isPaused) > 0) {
+            if (jdbc.update(update, isPaused, operator, reason, consumer, isPaused) > 0) {
                 audit.add(
                         operator,
                         isPaused ? "pause" : "resume",
@@ -84,11 +100,26 @@ public class PauseService {
 
     List<Pause> findAll() {
         return jdbc.query(
-                "select consumer, operator, changed_at from event_receipts_pause where paused",
+                "select consumer, operator, changed_at, reason from event_receipts_pause where paused",
                 (row, number) -> new Pause(
                         row.getString("consumer"),
                         row.getString("operator"),
-                        SqlValues.readInstant(row, "changed_at")));
+                        SqlValues.readInstant(row, "changed_at"), row.getString("reason")));
+}
+
+public Optional<Pause> find(String consumer) {
+return findAll().stream().filter(pause -> pause.consumer.equals(consumer)).findFirst();
+}
+
+/** Logs the pauses at startup, because they explain why a newly deployed listener is not called. */
+@Override
+public void afterSingletonsInstantiated() {
+findAll().forEach(pause -> log.warn("The consumer {} is paused, so its events wait until it is resumed. {}", pause.consumer, pause.describe()));
+    }
+
+    /** Whether the paused consumer no longer exists, for example after a rollback. */
+    boolean hasConsumerEnded(Pause pause) {
+        return contracts.current().find(pause.consumer).isEmpty();
     }
 
     public Set<String> findPaused() {

@@ -42,6 +42,26 @@ class Sequencer {
             order by consumer, check_at limit\s""" + BATCH;
 
     /**
+     * Finds the messages that have just finished. After a pause, their keys would otherwise wait until every message
+     * of the backlog has been checked.
+     */
+    private static final String FIND_LATEST_DUE = """
+            select receipt, ordering_key from event_receipts_outbox
+            where consumer = ? and check_at between ? and current_timestamp
+            order by consumer desc, check_at desc limit\s""" + BATCH;
+
+    /**
+     * Finds for each key the first message that is due again, but not yet {@code waiting}. Its check may be anywhere
+     * in a backlog, and the later messages of its key must not overtake it in the meantime.
+     */
+    private static final String FIND_DUE_RETRIES = """
+            select k.id as ordering_key,
+                (select receipt from event_receipts_outbox
+                    where ordering_key = k.id and state = (select 'pending') and (check_at <= current_timestamp) is true
+                    order by ordering_key, state, version, arrived_at, place limit 1) as receipt
+            from unnest(cast(? as uuid array)) k (id)""";
+
+    /**
      * For each key that has no message released for sending, finds its first waiting message and its newest confirmed
      * one. The index puts messages without a version (a count or an event time to sort by) before all others, so each
      * of the two is searched once with a version and once without. The states are written as subqueries to hide them
@@ -137,16 +157,7 @@ class Sequencer {
      * @param bound the earliest {@code check_at} to search for
      */
     Progress advance(String consumer, Instant bound) {
-        List<UUID> due = new ArrayList<>();
-        Set<UUID> keys = new HashSet<>();
-        jdbc.query(
-                FIND_DUE,
-                row -> {
-                    due.add(row.getObject("receipt", UUID.class));
-                    keys.add(row.getObject("ordering_key", UUID.class));
-                },
-                consumer,
-                SqlValues.timestamp(bound));
+Map<UUID, UUID> due = findChecks(FIND_DUE, consumer, SqlValues.timestamp(bound));
         if (due.isEmpty()) {
             return Progress.NONE;
         }
@@ -154,13 +165,28 @@ class Sequencer {
         if (!tryLock(consumer)) {
             return Progress.BLOCKED;
         }
-        int checked = updates.lineUp(due);
-        List<UUID> superseded = chooseHeads(keys);
-        boolean hasAdvancedFullBatch = due.size() == BATCH && checked > 0;
+        boolean hasBacklog = due.size() == BATCH;
+if (hasBacklog) {
+due.putAll(findChecks(FIND_LATEST_DUE, consumer, SqlValues.timestamp(bound)));
+due.putAll(findChecks(FIND_DUE_RETRIES, SqlValues.ids(Set.copyOf(due.values()))));
+}
+int checked = updates.lineUp(List.copyOf(due.keySet()));
+        List<UUID> superseded = chooseHeads(Set.copyOf(due.values()));
+        boolean hasAdvancedFullBatch = hasBacklog && checked > 0;
         boolean hasMore = hasAdvancedFullBatch || !superseded.isEmpty();
         boolean isBlocked = checked < due.size();
         return new Progress(hasMore, isBlocked, superseded);
     }
+
+/** Returns the ordering key of each message that the query finds. */
+private Map<UUID, UUID> findChecks(String query, Object... parameters) {
+Map<UUID, UUID> keys = new HashMap<>();
+jdbc.query(query, row -> {
+UUID message = row.getObject("receipt", UUID.class);
+if (message != null) { keys.put(message, row.getObject("ordering_key", UUID.class)); }
+}, parameters);
+return keys;
+}
 
     /**
      * Tries to lock the consumer's row in the sequencer table. Returns false while another instance holds the lock, and
