@@ -32,7 +32,7 @@ class TableOwnershipTests {
             Map.entry("redelivery", List.of("missed_delivery", "redelivery")),
             Map.entry("rejection", List.of("dismissed_type", "rejection")),
             Map.entry("replay", List.of("gap_count")),
-Map.entry("revision", List.of("instance", "revision")),
+            Map.entry("revision", List.of("instance", "revision")),
             Map.entry("security", List.of("session")),
             Map.entry("traffic", List.of("producer", "traffic", "traffic_minute")));
 

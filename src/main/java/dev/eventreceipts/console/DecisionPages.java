@@ -1,6 +1,5 @@
 package dev.eventreceipts.console;
 
-import org.springframework.util.StringUtils;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.outbound.outbox.DecisionService;
 import dev.eventreceipts.outbound.outbox.DecisionService.Command;
@@ -24,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.util.MultiValueMap;
+import org.springframework.util.StringUtils;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
@@ -129,7 +129,11 @@ class DecisionPages {
     }
 
     @PostMapping("/console/consumer")
-    String pauseOrResume(@RequestParam String id, @RequestParam boolean paused, @RequestParam(defaultValue = "") String reason, RedirectAttributes next) {
+    String pauseOrResume(
+            @RequestParam String id,
+            @RequestParam boolean paused,
+            @RequestParam(name = "pauseReason", defaultValue = "") String reason,
+            RedirectAttributes next) {
         if (paused) {
             pauses.pause(id, CurrentOperator.actingAs(null), StringUtils.hasText(reason) ? reason : null);
         } else {

@@ -1,12 +1,12 @@
 package dev.eventreceipts.console;
 
-import dev.eventreceipts.operations.replay.MissedEventService;
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.operations.incident.Incident;
 import dev.eventreceipts.operations.incident.IncidentService;
 import dev.eventreceipts.operations.incident.RejectionGroupService;
 import dev.eventreceipts.operations.incident.RejectionGroupService.Group;
 import dev.eventreceipts.operations.replay.DismissalService;
+import dev.eventreceipts.operations.replay.MissedEventService;
 import dev.eventreceipts.operations.replay.ReplayJob;
 import dev.eventreceipts.operations.replay.ReplayService;
 import dev.eventreceipts.operations.replay.Selection;
@@ -61,7 +61,8 @@ class IncidentPages {
             DismissalService dismissals,
             TargetStatusService reports,
             MessageRepository messages,
-            DatabaseClock clock, MissedEventService missed) {
+            DatabaseClock clock,
+            MissedEventService missed) {
         this.incidents = incidents;
         this.groups = groups;
         this.diagnosis = diagnosis;
@@ -70,7 +71,7 @@ class IncidentPages {
         this.reports = reports;
         this.messages = messages;
         this.clock = clock;
-this.missed = missed;
+        this.missed = missed;
     }
 
     @GetMapping("/incidents")
@@ -105,9 +106,11 @@ this.missed = missed;
                 .map(Group::firstSeenAt)
                 .reduce(incident.startedAt(), BinaryOperator.minBy(Instant::compareTo));
         addReplay(latest, incident.cause(), start, Objects.requireNonNullElse(incident.closedAt(), Instant.MAX), model);
-if (incident.isAboutMissedEvents()) {
-missed.find(incident.subject()).stream().filter(gap -> gap.cause().equals(incident.cause())).forEach(gap -> model.addAttribute("missedPeriod", gap.period()));
-}
+        if (incident.isAboutMissedEvents()) {
+            missed.find(incident.subject()).stream()
+                    .filter(gap -> gap.cause().equals(incident.cause()))
+                    .forEach(gap -> model.addAttribute("missedPeriod", gap.period()));
+        }
         if (incident.isAboutMessages() && incident.isOpen()) {
             addBacklogs(incident, model);
         }

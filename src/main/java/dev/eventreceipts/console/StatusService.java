@@ -229,7 +229,9 @@ class StatusService {
         if (incident.kind() == IncidentKind.TOPIC_UNREADABLE) {
             return findTopics(producer).anyMatch(incident.subject()::equals);
         }
-        return (!incident.isAboutMessages() && !incident.isAboutMissedEvents() && incident.subject().equals(producer))
+        return (!incident.isAboutMessages()
+                        && !incident.isAboutMissedEvents()
+                        && incident.subject().equals(producer))
                 || findTopics(producer)
                         .anyMatch(topic -> incident.subject().equals(ProducerActivity.TOPIC_PREFIX + topic));
     }
@@ -250,7 +252,9 @@ class StatusService {
         if (incident.isAboutTarget()) {
             return incident.subject().equals(contract.deliverTo());
         }
-        return (incident.kind() == IncidentKind.EVENTS_REJECTED || incident.isAboutMessages() || incident.isAboutMissedEvents())
+        return (incident.kind() == IncidentKind.EVENTS_REJECTED
+                        || incident.isAboutMessages()
+                        || incident.isAboutMissedEvents())
                 && incident.subject().equals(contract.id());
     }
 

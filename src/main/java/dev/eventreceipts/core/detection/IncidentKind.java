@@ -6,7 +6,10 @@ import java.util.Locale;
 /** The kinds of incidents, the most urgent first. */
 public enum IncidentKind {
 
-    /** Deliveries were not stored, and their producer may not send them again. Or Kafka has removed unread records, or a consumer has missed events while its subscription was interrupted. */
+    /**
+     * Deliveries were not stored, and their producer may not send them again. Or Kafka has removed unread records, or a
+     * consumer has missed events while its subscription was interrupted.
+     */
     EVENTS_MISSING(true),
 
     /**

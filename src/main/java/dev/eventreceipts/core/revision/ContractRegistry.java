@@ -79,11 +79,14 @@ public class ContractRegistry {
 
     /** The periods in which a subscription of the consumer was interrupted, in no particular order. */
     public List<SubscriptionGap> findGaps(String consumer) {
-        return findGaps().stream().filter(gap -> gap.consumer().equals(consumer)).toList();
-}
+        return findGaps().stream()
+                .filter(gap -> gap.consumer().equals(consumer))
+                .toList();
+    }
 
-/** The gaps of all consumers, including those that have ended. */
-public List<SubscriptionGap> findGaps() { return shared.lastKnown().gaps;
+    /** The gaps of all consumers, including those that have ended. */
+    public List<SubscriptionGap> findGaps() {
+        return shared.lastKnown().gaps;
     }
 
     /**

@@ -50,7 +50,9 @@ public record SubscriptionGap(RevisionPeriod before, RevisionPeriod first, Revis
         return gaps;
     }
 
-public String consumer() { return first.consumer(); }
+    public String consumer() {
+        return first.consumer();
+    }
 
     public Instant from() {
         return first.from();

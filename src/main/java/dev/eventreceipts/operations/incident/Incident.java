@@ -1,11 +1,11 @@
 package dev.eventreceipts.operations.incident;
 
-import dev.eventreceipts.operations.replay.MissedEventService;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.traffic.ProducerActivity;
+import dev.eventreceipts.operations.replay.MissedEventService;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;

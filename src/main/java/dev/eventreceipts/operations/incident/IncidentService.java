@@ -1,11 +1,11 @@
 package dev.eventreceipts.operations.incident;
 
-import dev.eventreceipts.operations.replay.MissedEventService;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.core.rejection.RejectionCause;
 import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.operations.incident.RejectionGroupService.Group;
 import dev.eventreceipts.operations.incident.RejectionGroupService.Totals;
+import dev.eventreceipts.operations.replay.MissedEventService;
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.web.OffsetPaging;
@@ -45,14 +45,15 @@ public class IncidentService {
             RejectionGroupService rejections,
             ProducerActivity activity,
             AuditLog audit,
-            Database database, MissedEventService missed) {
+            Database database,
+            MissedEventService missed) {
         this.table = table;
         this.watcher = watcher;
         this.rejections = rejections;
         this.activity = activity;
         this.audit = audit;
         this.database = database;
-this.missed = missed;
+        this.missed = missed;
     }
 
     /**
@@ -137,8 +138,8 @@ this.missed = missed;
     }
 
     /**
-     * Closes an incident about deliveries that were not stored (see {@link Incident#isAboutGap}) or about events that a consumer has missed, because an operator
-     * states that no events are missing any more.
+     * Closes an incident about deliveries that were not stored (see {@link Incident#isAboutGap}) or about events that a
+     * consumer has missed, because an operator states that no events are missing any more.
      *
      * @param shownCount the incident's count when the person decided; null for any count
      * @return false if the incident has grown or closed since
@@ -161,18 +162,19 @@ this.missed = missed;
                                 incident.subject());
                     }
                     return isClosed;
-});
-}
+                });
+    }
 
-private boolean close(Incident incident, @Nullable Long shownCount) {
-if (incident.isAboutMissedEvents()) {
-return (shownCount == null || shownCount == incident.count()) && missed.dismiss(incident.subject(), incident.cause());
-}
-return activity.findGaps(incident.subject()).stream()
-                            .filter(gap -> gap.kind() == incident.kind())
-                            .filter(gap -> shownCount == null || gap.deliveries() == shownCount)
-                            .findFirst()
-                            .map(activity::closeGap)
-                            .orElse(false);
+    private boolean close(Incident incident, @Nullable Long shownCount) {
+        if (incident.isAboutMissedEvents()) {
+            return (shownCount == null || shownCount == incident.count())
+                    && missed.dismiss(incident.subject(), incident.cause());
+        }
+        return activity.findGaps(incident.subject()).stream()
+                .filter(gap -> gap.kind() == incident.kind())
+                .filter(gap -> shownCount == null || gap.deliveries() == shownCount)
+                .findFirst()
+                .map(activity::closeGap)
+                .orElse(false);
     }
 }

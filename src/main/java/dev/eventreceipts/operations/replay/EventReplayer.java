@@ -1,8 +1,5 @@
 package dev.eventreceipts.operations.replay;
 
-import dev.eventreceipts.core.revision.SubscriptionGap;
-import dev.eventreceipts.core.ledger.StoredReceipt;
-import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.DeliveryState;
@@ -15,15 +12,18 @@ import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.Ledger;
+import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.ledger.ReceiptView;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.RecordingResult;
+import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.rejection.NewRejection;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.rejection.RejectionStore;
 import dev.eventreceipts.core.rejection.Resolution;
+import dev.eventreceipts.core.revision.SubscriptionGap;
 import dev.eventreceipts.operations.replay.StoredEventReader.MergedPage;
 import dev.eventreceipts.support.web.Conditions;
 import java.time.Instant;
@@ -55,7 +55,8 @@ class EventReplayer {
     /** The result of an event that gets a receipt, but does not meet the contract's {@code when}. */
     static final String FILTERED = "filtered";
 
-private static final Set<EventOutcome> NOT_HANDLED = Set.of(EventOutcome.RECORDED, EventOutcome.FILTERED, EventOutcome.DISMISSED);
+    private static final Set<EventOutcome> NOT_HANDLED =
+            Set.of(EventOutcome.RECORDED, EventOutcome.FILTERED, EventOutcome.DISMISSED);
 
     private final Ledger ledger;
     private final RejectionRepository rejections;
@@ -71,14 +72,15 @@ private static final Set<EventOutcome> NOT_HANDLED = Set.of(EventOutcome.RECORDE
             RejectionStore rejectionStore,
             ProducerRegistry producers,
             DryRunService dryRuns,
-            RejectionResolver resolver, ReceiptRepository receipts) {
+            RejectionResolver resolver,
+            ReceiptRepository receipts) {
         this.ledger = ledger;
         this.rejections = rejections;
         this.rejectionStore = rejectionStore;
         this.producers = producers;
         this.dryRuns = dryRuns;
         this.resolver = resolver;
-this.receipts = receipts;
+        this.receipts = receipts;
     }
 
     /**

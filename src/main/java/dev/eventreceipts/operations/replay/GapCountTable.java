@@ -34,9 +34,14 @@ class GapCountTable {
 
     Optional<Count> find(String consumer, String cause) {
         return database.shared()
-                .sql("select total, complete, warning, last_replay_at from event_receipts_gap_count where consumer = ? and cause = ?")
+                .sql(
+                        "select total, complete, warning, last_replay_at from event_receipts_gap_count where consumer = ? and cause = ?")
                 .params(consumer, cause)
-                .query((row, number) -> new Count(row.getLong("total"), row.getBoolean("complete"), row.getString("warning"), SqlValues.readInstant(row, "last_replay_at")))
+                .query((row, number) -> new Count(
+                        row.getLong("total"),
+                        row.getBoolean("complete"),
+                        row.getString("warning"),
+                        SqlValues.readInstant(row, "last_replay_at")))
                 .optional();
     }
 
@@ -48,7 +53,16 @@ class GapCountTable {
                 where consumer = ? and cause = ? and (total > 0 or not complete)""";
         return database.inWriteTransaction(() -> {
             database.shared().insertMissing(insert, List.<@Nullable Object[]>of(new Object[] {consumer, cause}));
-            int updated = database.shared().jdbc().update(update, count.total, count.complete, count.warning, SqlValues.timestamp(count.lastReplayAt), consumer, cause);
+            int updated = database.shared()
+                    .jdbc()
+                    .update(
+                            update,
+                            count.total,
+                            count.complete,
+                            count.warning,
+                            SqlValues.timestamp(count.lastReplayAt),
+                            consumer,
+                            cause);
             return updated > 0;
         });
     }

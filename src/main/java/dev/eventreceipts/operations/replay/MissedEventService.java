@@ -1,16 +1,12 @@
 package dev.eventreceipts.operations.replay;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.Objects;
-import dev.eventreceipts.operations.replay.GapCountTable.Count;
-import dev.eventreceipts.core.detection.IncidentKind;
-import dev.eventreceipts.core.detection.IncidentDetector;
 import dev.eventreceipts.core.detection.Finding;
+import dev.eventreceipts.core.detection.IncidentDetector;
+import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.core.revision.SubscriptionChanged;
 import dev.eventreceipts.core.revision.SubscriptionGap;
 import dev.eventreceipts.operations.replay.EventReplayer.Item;
+import dev.eventreceipts.operations.replay.GapCountTable.Count;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.job.Job;
@@ -18,16 +14,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.context.event.EventListener;
-import org.springframework.scheduling.annotation.Scheduled;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Service;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * Reports the events that a consumer has missed during a {@link SubscriptionGap}, until a person replays them or
@@ -59,7 +51,12 @@ public class MissedEventService implements IncidentDetector {
      * @param cause identifies the gap's incident among those of its consumer
      * @param warning see {@link ReplayPreview#warning}
      */
-    public record Missed(String cause, EventFilter period, long total, boolean complete, @Nullable String warning) {
+    public record Missed(
+            String cause,
+            EventFilter period,
+            long total,
+            boolean complete,
+            @Nullable String warning) {
 
         /** Continues a sentence that begins with the consumer, such as "has missed 5 events". */
         public String summary() {
@@ -70,7 +67,12 @@ public class MissedEventService implements IncidentDetector {
         }
     }
 
-    MissedEventService(ContractRegistry contracts, ReplayJobKind steps, ReplayService replays, GapCountTable counts, DatabaseClock clock) {
+    MissedEventService(
+            ContractRegistry contracts,
+            ReplayJobKind steps,
+            ReplayService replays,
+            GapCountTable counts,
+            DatabaseClock clock) {
         this.contracts = contracts;
         this.steps = steps;
         this.replays = replays;
@@ -80,7 +82,9 @@ public class MissedEventService implements IncidentDetector {
 
     @Override
     public List<Finding> detect() {
-        return findMissed(contracts.findGaps()).stream().map(MissedEventService::describe).toList();
+        return findMissed(contracts.findGaps()).stream()
+                .map(MissedEventService::describe)
+                .toList();
     }
 
     /** The consumer's gaps that have been neither replayed nor dismissed, oldest first. */
@@ -97,8 +101,10 @@ public class MissedEventService implements IncidentDetector {
         return gaps.stream()
                 .filter(gap -> !closed.contains(periodOf(gap)))
                 .sorted(Comparator.comparing(SubscriptionGap::from))
-                .flatMap(gap -> findCount(gap).filter(Count::isOpen)
-                        .map(count -> new Missed(causeOf(gap), periodOf(gap), count.total(), count.complete(), count.warning()))
+                .flatMap(gap -> findCount(gap)
+                        .filter(Count::isOpen)
+                        .map(count -> new Missed(
+                                causeOf(gap), periodOf(gap), count.total(), count.complete(), count.warning()))
                         .stream())
                 .toList();
     }
@@ -111,7 +117,8 @@ public class MissedEventService implements IncidentDetector {
             return stored;
         }
         List<ReplayJob> finished = findFinishedReplays(gap);
-        boolean isCurrent = stored.isPresent() && !lastEndOf(finished).isAfter(stored.get().lastReplayAt());
+        boolean isCurrent =
+                stored.isPresent() && !lastEndOf(finished).isAfter(stored.get().lastReplayAt());
         if (isCurrent || contracts.current().find(gap.consumer()).isEmpty()) {
             return stored;
         }
@@ -134,13 +141,17 @@ public class MissedEventService implements IncidentDetector {
     /** The finished replays that may have given the consumer events of the gap. */
     private List<ReplayJob> findFinishedReplays(SubscriptionGap gap) {
         return replays.findLatest().stream()
-                .filter(replay -> replay.state() == Job.State.FINISHED && replay.createdAt().isAfter(gap.to()))
+                .filter(replay -> replay.state() == Job.State.FINISHED
+                        && replay.createdAt().isAfter(gap.to()))
                 .filter(replay -> replay.selection().mayReach(gap.consumer()))
                 .toList();
     }
 
     private static Instant lastEndOf(List<ReplayJob> finished) {
-        return finished.stream().map(replay -> Objects.requireNonNull(replay.endedAt())).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
+        return finished.stream()
+                .map(replay -> Objects.requireNonNull(replay.endedAt()))
+                .max(Comparator.naturalOrder())
+                .orElse(Instant.EPOCH);
     }
 
     private static boolean covers(ReplayJob replay, SubscriptionGap gap) {
@@ -153,7 +164,8 @@ public class MissedEventService implements IncidentDetector {
     }
 
     private static EventFilter periodOf(SubscriptionGap gap) {
-        return new EventFilter(gap.consumer(), null, null, null, gap.from(), gap.to().plus(RECORDING_TIME));
+        return new EventFilter(
+                gap.consumer(), null, null, null, gap.from(), gap.to().plus(RECORDING_TIME));
     }
 
     private static String causeOf(SubscriptionGap gap) {
@@ -170,7 +182,7 @@ public class MissedEventService implements IncidentDetector {
                 missed.cause,
                 "The consumer %s %s".formatted(period.consumer(), missed.summary()),
                 ("Its subscription was interrupted, for example by a rollback. %sTo process the events, choose Replay this"
-                        + " period in the console, or POST %s to /replays. If the consumer is paused, replay before you resume it.")
+                                + " period in the console, or POST %s to /replays. If the consumer is paused, replay before you resume it.")
                         .formatted(missed.warning == null ? "" : missed.warning + " ", request),
                 missed.total,
                 Objects.requireNonNull(period.from()));

@@ -1,14 +1,11 @@
 package dev.eventreceipts.operations.replay;
 
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import dev.eventreceipts.core.revision.SubscriptionGap;
-import java.util.TreeSet;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.revision.SubscriptionGap;
 import dev.eventreceipts.inbound.delivery.DeliveryService.Result;
 import dev.eventreceipts.operations.replay.EventReplayer.Item;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
@@ -31,8 +28,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -149,15 +149,17 @@ class ReplayJobKind implements JobKind<Selection> {
         long deadline = System.nanoTime() + timeLimit.toNanos();
         Set<UUID> counted = new HashSet<>();
         Map<String, Long> results = new TreeMap<>();
-List<SubscriptionGap> gaps = contracts.findGaps(consumer.id());
-Set<String> handlers = new TreeSet<>();
+        List<SubscriptionGap> gaps = contracts.findGaps(consumer.id());
+        Set<String> handlers = new TreeSet<>();
         Instant oldest = null;
         String cursor = null;
         do {
             MergedPage page = events.read(filter, consumer, new Paging(Paging.MAX_LIMIT, cursor));
-            List<Item> items = eventReplayer.findUnprocessed(page, consumer, snapshot).stream().filter(isCounted).toList();
-handlers.addAll(eventReplayer.findHandlers(items, gaps));
-for (Item item : items) {
+            List<Item> items = eventReplayer.findUnprocessed(page, consumer, snapshot).stream()
+                    .filter(isCounted)
+                    .toList();
+            handlers.addAll(eventReplayer.findHandlers(items, gaps));
+            for (Item item : items) {
                 if (counted.isEmpty()) {
                     oldest = item.event().arrivedAt();
                 }
@@ -167,13 +169,18 @@ for (Item item : items) {
             }
             cursor = page.next();
         } while (cursor != null && System.nanoTime() - deadline < 0);
-        String warning = Stream.of(describeHandlers(consumer.id(), handlers), findWarning(consumer.id())).filter(Objects::nonNull).collect(Collectors.joining(" "));
-return new ReplayPreview(counted.size(), cursor == null, results, oldest, warning.isEmpty() ? null : warning);
-}
+        String warning = Stream.of(describeHandlers(consumer.id(), handlers), findWarning(consumer.id()))
+                .filter(Objects::nonNull)
+                .collect(Collectors.joining(" "));
+        return new ReplayPreview(counted.size(), cursor == null, results, oldest, warning.isEmpty() ? null : warning);
+    }
 
-private static @Nullable String describeHandlers(String consumer, Set<String> handlers) {
-if (handlers.isEmpty()) { return null; }
-return "Events that %1$s has missed went to %2$s. If the work of %1$s was done there, a replay would repeat its effects.".formatted(consumer, String.join(" and ", handlers));
+    private static @Nullable String describeHandlers(String consumer, Set<String> handlers) {
+        if (handlers.isEmpty()) {
+            return null;
+        }
+        return "Events that %1$s has missed went to %2$s. If the work of %1$s was done there, a replay would repeat its effects."
+                .formatted(consumer, String.join(" and ", handlers));
     }
 
     /**

@@ -45,7 +45,9 @@ public record Selection(
 
     /** Whether the replay may give events to this consumer, because it is not limited to another one. */
     boolean mayReach(String consumer) {
-        String only = events != null ? events.consumer() : Objects.requireNonNull(rejections).consumer();
+        String only = events != null
+                ? events.consumer()
+                : Objects.requireNonNull(rejections).consumer();
         return only == null || only.isEmpty() || only.equals(consumer);
     }
 
@@ -85,7 +87,9 @@ public record Selection(
 
         boolean selectsAllBetween(Instant first, Instant last) {
             boolean hasOnlyPeriod = source == null && type == null && schemaVersion == null;
-            return hasOnlyPeriod && !start().time().isAfter(first) && !end().time().isBefore(last);
+            return hasOnlyPeriod
+                    && !start().time().isAfter(first)
+                    && !end().time().isBefore(last);
         }
 
         boolean isReversed() {

@@ -1,6 +1,5 @@
 package dev.eventreceipts.operations.search;
 
-import dev.eventreceipts.outbound.outbox.PauseService.Pause;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.Condition;
@@ -8,6 +7,7 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractPart;
 import dev.eventreceipts.core.contract.Field;
 import dev.eventreceipts.core.contract.Ordering;
+import dev.eventreceipts.outbound.outbox.PauseService.Pause;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,8 @@ record ConsumerView(
         List<Field> reads,
         @Nullable Ordering order,
         @Nullable String deliverTo,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ContractPart> parts, @Nullable Pause pause) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ContractPart> parts,
+        @Nullable Pause pause) {
 
     static ConsumerView of(ConsumerContract contract, @Nullable Pause pause) {
         boolean isSingle = contract.parts().size() == 1;
@@ -57,6 +58,7 @@ record ConsumerView(
                 isSingle ? first.reads() : List.of(),
                 contract.order(),
                 contract.deliverTo(),
-                isSingle ? List.of() : contract.parts(), pause);
+                isSingle ? List.of() : contract.parts(),
+                pause);
     }
 }

@@ -1,6 +1,5 @@
 package dev.eventreceipts.operations.search;
 
-import dev.eventreceipts.outbound.outbox.PauseService;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
@@ -15,6 +14,7 @@ import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.rejection.RejectionView;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.outbound.outbox.PauseService;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.Paging;
 import dev.eventreceipts.support.web.ProblemException;
@@ -60,7 +60,8 @@ class QueryController {
             ContractRegistry contracts,
             UsageService usages,
             EventTypeService types,
-            ExportAudit exports, PauseService pauses) {
+            ExportAudit exports,
+            PauseService pauses) {
         this.histories = histories;
         this.receipts = receipts;
         this.search = search;
@@ -70,7 +71,7 @@ class QueryController {
         this.usages = usages;
         this.types = types;
         this.exports = exports;
-this.pauses = pauses;
+        this.pauses = pauses;
     }
 
     /** Receipts, newest first. */
@@ -187,8 +188,7 @@ this.pauses = pauses;
     @GetMapping("/consumers")
     Consumers listConsumers() {
         return new Consumers(
-                new Page<>(
-                        contracts.current().all().stream().map(this::toView).toList(), null),
+                new Page<>(contracts.current().all().stream().map(this::toView).toList(), null),
                 contracts.problem().orElse(null));
     }
 
@@ -196,10 +196,10 @@ this.pauses = pauses;
     @GetMapping("/consumers/{id}")
     ConsumerView getConsumer(@PathVariable String id) {
         return toView(findContract(id));
-}
+    }
 
-private ConsumerView toView(ConsumerContract contract) {
-return ConsumerView.of(contract, pauses.find(contract.id()).orElse(null));
+    private ConsumerView toView(ConsumerContract contract) {
+        return ConsumerView.of(contract, pauses.find(contract.id()).orElse(null));
     }
 
     private ConsumerContract findContract(String id) {

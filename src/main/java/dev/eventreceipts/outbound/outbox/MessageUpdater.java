@@ -167,15 +167,17 @@ class MessageUpdater {
     }
 
     /** Makes retries due now, except those whose last attempt was lost, and returns how many. */
-    int skipBackoff(String target, String consumer, Duration quietTime, int limit) {
+    int skipBackoff(String target, String consumer, Duration quietTime, @Nullable Instant failedBefore, int limit) {
         return jdbc.sql(UPDATE + """
                         due_at = current_timestamp, %s
                         where receipt = any(array(
                             select receipt from event_receipts_outbox
                             where target = :target and consumer = :consumer and state = 'pending' and retry = true
                                 and due_at > current_timestamp and result_code is distinct from :lost
+                                and (failed_at > cast(:failedBefore as timestamp with time zone)) is not true
                                 and (ordering_key is not null and unavailable and failed_at > %s) is not true
                             order by due_at limit :limit for update skip locked))""".formatted(LINE_UP, inSeconds(":quietSince")))
+                .param("failedBefore", failedBefore == null ? null : SqlValues.timestamp(failedBefore))
                 .param("quietSince", toSeconds(quietTime.negated()))
                 .param("target", target)
                 .param("consumer", consumer)

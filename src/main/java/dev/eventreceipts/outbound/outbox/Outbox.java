@@ -118,6 +118,7 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
         switch (due.kind()) {
             case NEW, RETRIES -> worker.wakeUp();
             case EXPIRED_LEASES -> worker.expireLeases();
+            case RESUMED -> worker.retryAfterResume(due.consumer());
             case KEY_CHECKS -> {
                 sequencer.noteOrderedMessages(due.consumer());
                 worker.wakeUp();

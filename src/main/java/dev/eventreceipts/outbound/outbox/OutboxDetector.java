@@ -237,8 +237,10 @@ class OutboxDetector implements IncidentDetector {
 
     private Finding describePause(PauseService.Pause pause, List<Route> unfinished) {
         CappedCount waiting = counts.countOnTheWay(pause.consumer(), unfinished);
-String ended = pauses.hasConsumerEnded(pause) ? " The consumer has ended, because no running instance declares it, so it misses new events."
-+ " When it is deployed again, replay them before you resume it." : "";
+        String ended = pauses.hasConsumerEnded(pause)
+                ? " The consumer has ended, because no running instance declares it, so it misses new events."
+                        + " When it is deployed again, replay them before you resume it."
+                : "";
         return new Finding(
                 IncidentKind.CONSUMER_PAUSED,
                 pause.consumer(),
@@ -247,7 +249,8 @@ String ended = pauses.hasConsumerEnded(pause) ? " The consumer has ended, becaus
                         .formatted(
                                 pause.describe(),
                                 waiting.withNoun("event"),
-                                waiting.value() == 1 ? "is" : "are", ended),
+                                waiting.value() == 1 ? "is" : "are",
+                                ended),
                 waiting.value(),
                 pause.since());
     }

@@ -204,12 +204,27 @@ public class OutboxStore {
      */
     void skipBackoff(Target target, Duration quietTime) {
         for (String consumer : routes.findConsumersWithPending(target.name())) {
-            int count;
-            do {
-                count = database.inWriteTransaction(
-                        () -> updates.skipBackoff(target.name(), consumer, quietTime, BATCH_SIZE));
-            } while (count == BATCH_SIZE);
+            skipBackoff(target, consumer, quietTime, null);
         }
+    }
+
+    /**
+     * Like {@link #skipBackoff(Target, Duration)}, for one consumer that was resumed. Attempts that have failed since
+     * then keep their backoff, so several instances may do this at the same time.
+     */
+    void skipBackoffAfterResume(Target target, String consumer, Duration quietTime) {
+        pauses.findUnfinishedResume(consumer).ifPresent(resumedAt -> {
+            skipBackoff(target, consumer, quietTime, resumedAt);
+            pauses.finishResume(consumer, resumedAt);
+        });
+    }
+
+    private void skipBackoff(Target target, String consumer, Duration quietTime, @Nullable Instant failedBefore) {
+        int count;
+        do {
+            count = database.inWriteTransaction(
+                    () -> updates.skipBackoff(target.name(), consumer, quietTime, failedBefore, BATCH_SIZE));
+        } while (count == BATCH_SIZE);
     }
 
     /**

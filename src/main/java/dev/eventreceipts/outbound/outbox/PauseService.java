@@ -1,12 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
-import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.Optional;
-import dev.eventreceipts.core.detection.Finding;
-import org.springframework.util.StringUtils;
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.database.Database;
@@ -15,11 +10,16 @@ import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Service;
+import org.springframework.util.StringUtils;
 
 /**
  * Pauses and resumes consumers. The events of a paused consumer are still recorded, but none is released from its
@@ -28,7 +28,7 @@ import org.springframework.stereotype.Service;
 @Service
 public class PauseService implements SmartInitializingSingleton {
 
-private static final Logger log = LoggerFactory.getLogger(PauseService.class);
+    private static final Logger log = LoggerFactory.getLogger(PauseService.class);
 
     private final Database database;
     private final JdbcTemplate jdbc;
@@ -36,10 +36,17 @@ private static final Logger log = LoggerFactory.getLogger(PauseService.class);
     private final AuditLog audit;
 
     /** Who has paused a consumer, when, and why. */
-    public record Pause(@JsonIgnore String consumer, String operator, Instant since, @Nullable String reason) {
+    public record Pause(
+            @JsonIgnore String consumer,
+            String operator,
+            Instant since,
+            @Nullable String reason) {
 
         String describe() {
-            String why = StringUtils.hasText(reason) ? ", with the reason \"%s\"".formatted(StringUtils.truncate(reason.replaceAll("\\p{Cntrl}+", " "), 500)) : "";
+            String why = StringUtils.hasText(reason)
+                    ? ", with the reason \"%s\""
+                            .formatted(StringUtils.truncate(reason.replaceAll("\\p{Cntrl}+", " "), 500))
+                    : "";
             return "%s paused it at %s%s.".formatted(operator, Finding.format(since), why);
         }
     }
@@ -68,7 +75,8 @@ private static final Logger log = LoggerFactory.getLogger(PauseService.class);
     }
 
     /**
-     * Resumes a consumer if it is paused.
+     * Resumes a consumer if it is paused. The {@link Poller} then has a worker skip the consumer's backoff, because
+     * only an instance that has the target knows how long a call may still be running.
      *
      * @throws ProblemException with 404 if the consumer has never existed
      */
@@ -82,12 +90,12 @@ private static final Logger log = LoggerFactory.getLogger(PauseService.class);
         }
         String insert = "insert into event_receipts_pause (consumer) values (?)";
         String update =
-                "update event_receipts_pause set paused = ?, operator = ?, reason = ?, changed_at = current_timestamp where consumer = ? and paused <> ?";
+                "update event_receipts_pause set paused = ?, retry_due = ?, operator = ?, reason = ?, changed_at = current_timestamp where consumer = ? and paused <> ?";
         database.runInWriteTransaction(() -> {
             if (isPaused) {
                 database.shared().insertMissing(insert, List.<@Nullable Object[]>of(new Object[] {consumer}));
             }
-            if (jdbc.update(update, isPaused, operator, reason, consumer, isPaused) > 0) {
+            if (jdbc.update(update, isPaused, !isPaused, operator, reason, consumer, isPaused) > 0) {
                 audit.add(
                         operator,
                         isPaused ? "pause" : "resume",
@@ -98,23 +106,46 @@ private static final Logger log = LoggerFactory.getLogger(PauseService.class);
         });
     }
 
+    /** When the consumer was resumed; empty unless its backoff has yet to be skipped. */
+    Optional<Instant> findUnfinishedResume(String consumer) {
+        return jdbc
+                .query(
+                        "select changed_at from event_receipts_pause where consumer = ? and retry_due",
+                        (row, number) -> SqlValues.readInstant(row, "changed_at"),
+                        consumer)
+                .stream()
+                .findFirst();
+    }
+
+    void finishResume(String consumer, Instant resumedAt) {
+        String update = "update event_receipts_pause set retry_due = false where consumer = ? and changed_at = ?";
+        database.runInWriteTransaction(() -> jdbc.update(update, consumer, SqlValues.timestamp(resumedAt)));
+    }
+
     List<Pause> findAll() {
         return jdbc.query(
                 "select consumer, operator, changed_at, reason from event_receipts_pause where paused",
                 (row, number) -> new Pause(
                         row.getString("consumer"),
                         row.getString("operator"),
-                        SqlValues.readInstant(row, "changed_at"), row.getString("reason")));
-}
+                        SqlValues.readInstant(row, "changed_at"),
+                        row.getString("reason")));
+    }
 
-public Optional<Pause> find(String consumer) {
-return findAll().stream().filter(pause -> pause.consumer.equals(consumer)).findFirst();
-}
+    public Optional<Pause> find(String consumer) {
+        return findAll().stream()
+                .filter(pause -> pause.consumer.equals(consumer))
+                .findFirst();
+    }
 
-/** Logs the pauses at startup, because they explain why a newly deployed listener is not called. */
-@Override
-public void afterSingletonsInstantiated() {
-findAll().forEach(pause -> log.warn("The consumer {} is paused, so its events wait until it is resumed. {}", pause.consumer, pause.describe()));
+    /** Logs the pauses at startup, because they explain why a newly deployed listener is not called. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        findAll()
+                .forEach(pause -> log.warn(
+                        "The consumer {} is paused, so its events wait until it is resumed. {}",
+                        pause.consumer,
+                        pause.describe()));
     }
 
     /** Whether the paused consumer no longer exists, for example after a rollback. */

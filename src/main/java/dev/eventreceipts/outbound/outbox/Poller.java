@@ -51,6 +51,8 @@ class Poller {
                 when 'KEY_CHECKS' then (select check_at from event_receipts_outbox
                     where consumer = r.consumer and check_at between r.bound and current_timestamp
                     order by consumer, check_at limit 1)
+                when 'RESUMED' then (select changed_at from event_receipts_pause
+                    where consumer = r.consumer and retry_due)
                 end as first_due
             from unnest(cast(? as varchar array), cast(? as varchar array), cast(? as varchar array),
                 cast(? as timestamp with time zone array)) r (kind, target, consumer, bound)""".formatted(
@@ -68,7 +70,8 @@ class Poller {
         NEW,
         RETRIES,
         EXPIRED_LEASES,
-        KEY_CHECKS
+        KEY_CHECKS,
+        RESUMED
     }
 
     /** One kind of work for a target's worker. It is one range of an index, which is ordered by time. */
@@ -117,7 +120,7 @@ class Poller {
 
     private Stream<Range> rangesOf(String target) {
         Stream<Range> ofConsumers = routes.findConsumersOf(target).stream()
-                .flatMap(consumer -> Stream.of(Kind.NEW, Kind.RETRIES, Kind.KEY_CHECKS)
+                .flatMap(consumer -> Stream.of(Kind.NEW, Kind.RETRIES, Kind.KEY_CHECKS, Kind.RESUMED)
                         .map(kind -> new Range(kind, target, consumer.id())));
         return Stream.concat(ofConsumers, Stream.of(Range.ofExpiredLeases(target)));
     }

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,17 +41,19 @@ class Sequencer {
             order by consumer, check_at limit\s""" + BATCH;
 
     /**
-     * Finds the messages that have just finished. After a pause, their keys would otherwise wait until every message
-     * of the backlog has been checked.
+     * Finds the messages that have just finished. After a pause, their keys would otherwise wait until every message of
+     * the backlog has been checked.
      */
     private static final String FIND_LATEST_DUE = """
-            select receipt, ordering_key from event_receipts_outbox
-            where consumer = ? and check_at between ? and current_timestamp
-            order by consumer desc, check_at desc limit\s""" + BATCH;
+            select receipt, ordering_key from (
+                select receipt, ordering_key, state from event_receipts_outbox
+                where consumer = ? and check_at between ? and current_timestamp
+                order by consumer desc, check_at desc limit %s) latest
+            where state <> 'waiting'""".formatted(BATCH);
 
     /**
-     * Finds for each key the first message that is due again, but not yet {@code waiting}. Its check may be anywhere
-     * in a backlog, and the later messages of its key must not overtake it in the meantime.
+     * Finds for each key the first message that is due again, but not yet {@code waiting}. Its check may be anywhere in
+     * a backlog, and the later messages of its key must not overtake it in the meantime.
      */
     private static final String FIND_DUE_RETRIES = """
             select k.id as ordering_key,
@@ -157,7 +158,7 @@ class Sequencer {
      * @param bound the earliest {@code check_at} to search for
      */
     Progress advance(String consumer, Instant bound) {
-Map<UUID, UUID> due = findChecks(FIND_DUE, consumer, SqlValues.timestamp(bound));
+        Map<UUID, UUID> due = findChecks(FIND_DUE, consumer, SqlValues.timestamp(bound));
         if (due.isEmpty()) {
             return Progress.NONE;
         }
@@ -166,11 +167,11 @@ Map<UUID, UUID> due = findChecks(FIND_DUE, consumer, SqlValues.timestamp(bound))
             return Progress.BLOCKED;
         }
         boolean hasBacklog = due.size() == BATCH;
-if (hasBacklog) {
-due.putAll(findChecks(FIND_LATEST_DUE, consumer, SqlValues.timestamp(bound)));
-due.putAll(findChecks(FIND_DUE_RETRIES, SqlValues.ids(Set.copyOf(due.values()))));
-}
-int checked = updates.lineUp(List.copyOf(due.keySet()));
+        if (hasBacklog) {
+            due.putAll(findChecks(FIND_LATEST_DUE, consumer, SqlValues.timestamp(bound)));
+            due.putAll(findChecks(FIND_DUE_RETRIES, SqlValues.ids(Set.copyOf(due.values()))));
+        }
+        int checked = updates.lineUp(List.copyOf(due.keySet()));
         List<UUID> superseded = chooseHeads(Set.copyOf(due.values()));
         boolean hasAdvancedFullBatch = hasBacklog && checked > 0;
         boolean hasMore = hasAdvancedFullBatch || !superseded.isEmpty();
@@ -178,15 +179,20 @@ int checked = updates.lineUp(List.copyOf(due.keySet()));
         return new Progress(hasMore, isBlocked, superseded);
     }
 
-/** Returns the ordering key of each message that the query finds. */
-private Map<UUID, UUID> findChecks(String query, Object... parameters) {
-Map<UUID, UUID> keys = new HashMap<>();
-jdbc.query(query, row -> {
-UUID message = row.getObject("receipt", UUID.class);
-if (message != null) { keys.put(message, row.getObject("ordering_key", UUID.class)); }
-}, parameters);
-return keys;
-}
+    /** Returns the ordering key of each message that the query finds. */
+    private Map<UUID, UUID> findChecks(String query, Object... parameters) {
+        Map<UUID, UUID> keys = new HashMap<>();
+        jdbc.query(
+                query,
+                row -> {
+                    UUID message = row.getObject("receipt", UUID.class);
+                    if (message != null) {
+                        keys.put(message, row.getObject("ordering_key", UUID.class));
+                    }
+                },
+                parameters);
+        return keys;
+    }
 
     /**
      * Tries to lock the consumer's row in the sequencer table. Returns false while another instance holds the lock, and

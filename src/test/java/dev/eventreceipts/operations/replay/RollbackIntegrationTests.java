@@ -1,7 +1,5 @@
 package dev.eventreceipts.operations.replay;
 
-import tools.jackson.databind.JsonNode;
-import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,6 +17,7 @@ import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -41,6 +40,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
+import tools.jackson.databind.JsonNode;
 
 /** A release removes a consumer or narrows its contract by mistake. No event of that time may get lost. */
 class RollbackIntegrationTests {
@@ -246,8 +246,8 @@ class RollbackIntegrationTests {
             declare(consumer, contract);
 
             await().atMost(PATIENCE)
-                    .untilAsserted(
-                            () -> assertThat(log).containsPattern("Incident opened: The consumer " + consumer + " has missed"));
+                    .untilAsserted(() -> assertThat(log)
+                            .containsPattern("Incident opened: The consumer " + consumer + " has missed"));
             try (WebClient browser = new WebClient()) {
                 HtmlPage preview = open(browser, consumer)
                         .getAnchorByText("Replay this period")
@@ -257,7 +257,7 @@ class RollbackIntegrationTests {
                         .until(() -> !open(browser, consumer).asNormalizedText().contains("Replay this period"));
             }
             assertThat(countMessages(consumer)).isEqualTo(1 + 2);
-assertThat(findIncidents(consumer)).isEmpty();
+            assertThat(findIncidents(consumer)).isEmpty();
         }
 
         @Test
@@ -271,92 +271,109 @@ assertThat(findIncidents(consumer)).isEmpty();
             assertThat(running.bean(MissedEventService.class).find("quiet")).isEmpty();
         }
 
-@Test
-void gapStaysACriticalIncidentUntilItIsDismissed() throws IOException {
-missOneEvent("unwanted");
-JsonNode incident = findIncidents("unwanted").get(0);
-assertThat(incident.toString()).contains("events-missing", "critical", "has missed 1 event");
+        @Test
+        void gapStaysACriticalIncidentUntilItIsDismissed() throws IOException {
+            missOneEvent("unwanted");
+            JsonNode incident = findIncidents("unwanted").get(0);
+            assertThat(incident.toString()).contains("events-missing", "critical", "has missed 1 event");
 
-ada().post("/incidents/" + incident.path("id").asString() + "/dismiss", AbstractReplayIntegrationTests.JSON, "{\"reason\":\"not needed\",\"count\":1}");
+            ada().post(
+                            "/incidents/" + incident.path("id").asString() + "/dismiss",
+                            AbstractReplayIntegrationTests.JSON,
+                            "{\"reason\":\"not needed\",\"count\":1}");
 
-assertThat(findIncidents("unwanted")).isEmpty();
-}
+            assertThat(findIncidents("unwanted")).isEmpty();
+        }
 
-@Test
-void storedCountClosesOnlyAfterAReplayThatCoversTheGap() throws IOException {
-missOneEvent("counted");
-await().atMost(PATIENCE).until(() -> !running.bean(JdbcTemplate.class).queryForList("select 1 from event_receipts_gap_count where consumer = 'counted'").isEmpty());
+        @Test
+        void storedCountClosesOnlyAfterAReplayThatCoversTheGap() throws IOException {
+            missOneEvent("counted");
+            await().atMost(PATIENCE)
+                    .until(() -> !running.bean(JdbcTemplate.class)
+                            .queryForList("select 1 from event_receipts_gap_count where consumer = 'counted'")
+                            .isEmpty());
 
-replay(Selection.ofPeriod("counted", Instant.now(), null));
-assertThat(findIncidents("counted")).hasSize(1);
+            replay(Selection.ofPeriod("counted", Instant.now(), null));
+            assertThat(findIncidents("counted")).hasSize(1);
 
-replay(Selection.ofPeriod("counted", null, null));
-assertThat(findIncidents("counted")).isEmpty();
-}
+            replay(Selection.ofPeriod("counted", null, null));
+            assertThat(findIncidents("counted")).isEmpty();
+        }
 
-@Test
-void everyOfferOfTheReplayNamesTheConsumersThatGotTheEvents() throws IOException {
-declare("substitute", "types: [note.replaced], deliver-to: nowhere");
-declare("filtering", "types: [note.replaced], when: ['/text=other'], deliver-to: nowhere");
+        @Test
+        void everyOfferOfTheReplayNamesTheConsumersThatGotTheEvents() throws IOException {
+            declare("substitute", "types: [note.replaced], deliver-to: nowhere");
+            declare("filtering", "types: [note.replaced], when: ['/text=other'], deliver-to: nowhere");
 
-missOneEvent("replaced");
+            missOneEvent("replaced");
 
-String warning = "Events that replaced has missed went to substitute.";
-try (WebClient browser = new WebClient()) {
-assertThat(open(browser, "replaced").asNormalizedText()).contains(warning);
-HtmlPage incident = browser.getPage("http://localhost:" + running.port() + "/console/incidents/" + findIncidents("replaced").get(0).path("id").asString());
-assertThat(incident.asNormalizedText()).contains(warning, "Dismiss");
-HtmlPage preview = incident.getAnchorByText("Replay this period").click();
-assertThat(preview.asNormalizedText()).contains(warning);
-}
-}
+            String warning = "Events that replaced has missed went to substitute.";
+            try (WebClient browser = new WebClient()) {
+                assertThat(open(browser, "replaced").asNormalizedText()).contains(warning);
+                HtmlPage incident = browser.getPage("http://localhost:" + running.port() + "/console/incidents/"
+                        + findIncidents("replaced").get(0).path("id").asString());
+                assertThat(incident.asNormalizedText()).contains(warning, "Dismiss");
+                HtmlPage preview =
+                        incident.getAnchorByText("Replay this period").click();
+                assertThat(preview.asNormalizedText()).contains(warning);
+            }
+        }
 
-@Test
-void warningOfAPauseSaysThatItsConsumerHasEnded() throws IOException {
-declareAndPause("ended");
-assertThat(findIncidents("ended").toString()).doesNotContain("has ended");
+        @Test
+        void warningOfAPauseSaysThatItsConsumerHasEnded() throws IOException {
+            declareAndPause("ended");
+            assertThat(findIncidents("ended").toString()).doesNotContain("has ended");
 
-remove("ended");
+            remove("ended");
 
-assertThat(findIncidents("ended").toString()).contains("The consumer has ended");
-}
+            assertThat(findIncidents("ended").toString()).contains("The consumer has ended");
+        }
 
-@Test
-@ExtendWith(OutputCaptureExtension.class)
-void pauseIsShownWithItsReason(CapturedOutput log) throws IOException {
-declareAndPause("resting");
+        @Test
+        @ExtendWith(OutputCaptureExtension.class)
+        void pauseIsShownWithItsReason(CapturedOutput log) throws IOException {
+            declareAndPause("resting");
 
-running.close();
-start();
+            running.close();
+            start();
 
-assertThat(log).containsPattern("The consumer resting is paused.*ada paused it.*maintenance");
-assertThat(ada().get("/consumers/resting").at("/pause/reason")).isEqualTo("maintenance");
-assertThat(ada().get("/consumers/archive").body().has("pause")).isFalse();
-assertThat(findIncidents("resting").toString()).contains("maintenance");
-}
+            assertThat(log).containsPattern("The consumer resting is paused.*ada paused it.*maintenance");
+            assertThat(ada().get("/consumers/resting").at("/pause/reason")).isEqualTo("maintenance");
+            assertThat(ada().get("/consumers/archive").body().has("pause")).isFalse();
+            assertThat(findIncidents("resting").toString()).contains("maintenance");
+        }
 
-private void declareAndPause(String consumer) throws IOException {
-declare(consumer, "types: [note.%s], deliver-to: nowhere".formatted(consumer));
-ada().post("/consumers/" + consumer + "/pause", AbstractReplayIntegrationTests.JSON, "{\"reason\":\"maintenance\"}");
-}
+        private void declareAndPause(String consumer) throws IOException {
+            declare(consumer, "types: [note.%s], deliver-to: nowhere".formatted(consumer));
+            ada().post(
+                            "/consumers/" + consumer + "/pause",
+                            AbstractReplayIntegrationTests.JSON,
+                            "{\"reason\":\"maintenance\"}");
+        }
 
-private void missOneEvent(String consumer) throws IOException {
-String contract = "types: [note.%s]".formatted(consumer);
-declare(consumer, contract);
-remove(consumer);
-send("note." + consumer, "missed");
-declare(consumer, contract);
-}
+        private void missOneEvent(String consumer) throws IOException {
+            String contract = "types: [note.%s]".formatted(consumer);
+            declare(consumer, contract);
+            remove(consumer);
+            send("note." + consumer, "missed");
+            declare(consumer, contract);
+        }
 
-private void replay(Selection selection) {
-ReplayService replays = running.bean(ReplayService.class);
-ReplayJob replay = replays.start(selection, ReplayService.DEFAULT_RATE, "ada", null);
-await().atMost(PATIENCE).until(() -> replays.find(replay.id()).orElseThrow().endedAt() != null);
-}
+        private void replay(Selection selection) {
+            ReplayService replays = running.bean(ReplayService.class);
+            ReplayJob replay = replays.start(selection, ReplayService.DEFAULT_RATE, "ada", null);
+            await().atMost(PATIENCE)
+                    .until(() -> replays.find(replay.id()).orElseThrow().endedAt() != null);
+        }
 
-private List<JsonNode> findIncidents(String consumer) {
-return ada().get("/incidents").body().path("items").valueStream().filter(incident -> incident.path("subject").asString().equals(consumer)).toList();
-}
+        private List<JsonNode> findIncidents(String consumer) {
+            return ada().get("/incidents")
+                    .body()
+                    .path("items")
+                    .valueStream()
+                    .filter(incident -> incident.path("subject").asString().equals(consumer))
+                    .toList();
+        }
 
         private HtmlPage count(WebClient browser, String consumer) throws IOException {
             return open(browser, consumer)

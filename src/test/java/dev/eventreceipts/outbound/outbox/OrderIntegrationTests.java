@@ -13,11 +13,13 @@ import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.SqlValues;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -151,6 +153,43 @@ class OrderIntegrationTests {
         private String key;
 
         abstract String newDatabase();
+
+        /** Message 1 is a retry, whose check is in the middle of those that have piled up during a pause. */
+        @Test
+        void backlogFlowsInOrderBeforeAllOfItsMessagesAreChecked() {
+            JdbcTemplate jdbc = running.bean(JdbcTemplate.class);
+            String insert = """
+        insert into event_receipts_outbox (receipt, target, consumer, state, ordering_key, order_mode, version, place, check_at)
+        values (?, 'piled', 'piled', ?, ?, 'STRICT', ?, 0, ?)""";
+            UUID key = UUID.randomUUID();
+            List<Object[]> rows = IntStream.range(0, 2_100)
+                    .mapToObj(n -> new Object[] {
+                        UUID.randomUUID(),
+                        n == 1 ? "pending" : "waiting",
+                        key,
+                        n,
+                        SqlValues.timestamp(Instant.EPOCH.plusSeconds(n == 1 ? 1_250 : n))
+                    })
+                    .toList();
+            List<Integer> sent = new ArrayList<>();
+            running.bean(Database.class).runInWriteTransaction(() -> {
+                jdbc.update("insert into event_receipts_sequencer (consumer) values ('piled')");
+                jdbc.batchUpdate(insert, rows);
+                for (int round = 0; round < 3; round++) {
+                    running.bean(Sequencer.class).advance("piled", Instant.EPOCH);
+                    sent.addAll(jdbc.query(
+                            "select version from event_receipts_outbox where head_of = ? and state = 'pending'",
+                            (row, number) -> row.getInt(1),
+                            key));
+                    jdbc.update(
+                            "update event_receipts_outbox set state = 'confirmed', check_at = current_timestamp where head_of = ?",
+                            key);
+                }
+                jdbc.update("delete from event_receipts_outbox where consumer = 'piled'");
+            });
+
+            assertThat(sent).containsExactly(0, 1, 2);
+        }
 
         @BeforeAll
         void start() throws IOException {
