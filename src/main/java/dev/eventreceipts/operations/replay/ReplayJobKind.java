@@ -169,15 +169,20 @@ class ReplayJobKind implements JobKind<Selection> {
             }
             cursor = page.next();
         } while (cursor != null && System.nanoTime() - deadline < 0);
-        String warning = Stream.of(describeHandlers(consumer.id(), handlers), findWarning(consumer.id()))
+        String warning = Stream.of(
+                        describeHandlers(consumer.id(), handlers, cursor == null || gaps.isEmpty()),
+                        findWarning(consumer.id()))
                 .filter(Objects::nonNull)
                 .collect(Collectors.joining(" "));
         return new ReplayPreview(counted.size(), cursor == null, results, oldest, warning.isEmpty() ? null : warning);
     }
 
-    private static @Nullable String describeHandlers(String consumer, Set<String> handlers) {
+    private static @Nullable String describeHandlers(String consumer, Set<String> handlers, boolean areAllKnown) {
         if (handlers.isEmpty()) {
-            return null;
+            return areAllKnown
+                    ? null
+                    : "Not all events were examined. If another consumer did the work of %s while it was away, a replay would repeat those effects."
+                            .formatted(consumer);
         }
         return "Events that %1$s has missed went to %2$s. If the work of %1$s was done there, a replay would repeat its effects."
                 .formatted(consumer, String.join(" and ", handlers));

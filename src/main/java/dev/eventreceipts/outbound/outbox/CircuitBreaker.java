@@ -98,7 +98,7 @@ final class CircuitBreaker {
         scheduleProbe(Queue.NEW);
         scheduleProbe(Queue.RETRIES);
         log.info(
-                "The target {} is unavailable, so its circuit breaker is open. The console shows the failed attempts",
+                "The target {} is unavailable or limits its rate, so its circuit breaker is open. The console shows the attempts",
                 target);
     }
 

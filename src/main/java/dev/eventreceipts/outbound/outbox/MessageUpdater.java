@@ -166,17 +166,24 @@ class MessageUpdater {
                 .update();
     }
 
-    /** Makes retries due now, except those whose last attempt was lost, and returns how many. */
+    /**
+     * Makes retries due now, except those whose last attempt was lost, and returns how many. An ordered message whose
+     * last call may still be running becomes due after {@code quietTime}.
+     */
     int skipBackoff(String target, String consumer, Duration quietTime, @Nullable Instant failedBefore, int limit) {
+        String earliest = """
+                case when ordering_key is not null and unavailable and result_code is distinct from 'postponed'
+                    and failed_at > (select %s) then (select %s) else (select current_timestamp) end""".formatted(inSeconds(":quietSince"), inSeconds(":quietTime"));
         return jdbc.sql(UPDATE + """
-                        due_at = current_timestamp, %s
+                        due_at = %1$s, %2$s
                         where receipt = any(array(
                             select receipt from event_receipts_outbox
                             where target = :target and consumer = :consumer and state = 'pending' and retry = true
                                 and due_at > current_timestamp and result_code is distinct from :lost
                                 and (failed_at > cast(:failedBefore as timestamp with time zone)) is not true
-                                and (ordering_key is not null and unavailable and failed_at > %s) is not true
-                            order by due_at limit :limit for update skip locked))""".formatted(LINE_UP, inSeconds(":quietSince")))
+                                and due_at > %1$s
+                            order by due_at limit :limit for update skip locked))""".formatted(earliest, LINE_UP))
+                .param("quietTime", toSeconds(quietTime))
                 .param("failedBefore", failedBefore == null ? null : SqlValues.timestamp(failedBefore))
                 .param("quietSince", toSeconds(quietTime.negated()))
                 .param("target", target)

@@ -88,7 +88,6 @@ class ResumeIntegrationTests {
                 "state = 'failed'",
                 "consumer = 'another'",
                 "result_code = 'lost'",
-                "unavailable = true", // The call may still be running.
                 "failed_at = now() + interval '1 minute'" // The attempt has failed after the resume.
             })
     void resumeLeavesAMessageAloneThatHas(String assignment) {
@@ -97,6 +96,16 @@ class ResumeIntegrationTests {
         resume();
 
         assertThat(exists("event_receipts_outbox where due_at > now() + interval '30 minutes'"))
+                .isTrue();
+    }
+
+    @Test
+    void callThatMayStillBeRunningWaitsOnlyForItsTimeout() {
+        jdbc.update("update event_receipts_outbox set unavailable = true, result_code = null");
+
+        resume();
+
+        assertThat(exists("event_receipts_outbox where retry and due_at - now() between '30 seconds' and '1 minute'"))
                 .isTrue();
     }
 
