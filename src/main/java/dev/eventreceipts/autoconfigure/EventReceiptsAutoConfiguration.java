@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigureOrder;
@@ -61,9 +62,11 @@ public final class EventReceiptsAutoConfiguration {
         return new ReceiverContext(host, settings, dataSource);
     }
 
+    /** The bean is never lazy, because it notes which thread is starting the application. */
     @Bean
-    EventReceipts eventReceipts(ObjectProvider<ReceiverContext> receiver) {
-        return new LazyEventReceipts(receiver);
+    @Lazy(false)
+    EventReceipts eventReceipts(ObjectProvider<ReceiverContext> receiver, ConfigurableListableBeanFactory beans) {
+        return new LazyEventReceipts(receiver, () -> beans.containsSingleton("eventReceiptsContext"));
     }
 
     @Bean

@@ -1,6 +1,7 @@
 package dev.eventreceipts.autoconfigure;
 
 import dev.eventreceipts.core.trace.EventSpan;
+import dev.eventreceipts.inbound.delivery.InProcessDeliveryService;
 import dev.eventreceipts.inbound.delivery.ProducerAuthentication;
 import dev.eventreceipts.inbound.delivery.WebhookPaths;
 import dev.eventreceipts.support.host.BackgroundThread;
@@ -44,6 +45,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
@@ -110,6 +112,8 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
      * traffic later, because an instance that only sheds load must continue its background work.
      */
     private volatile boolean hasBeenReady;
+
+    private volatile boolean hasStarted;
 
     ReceiverContext(WebApplicationContext application, SettingsBinder settings, DataSource dataSource)
             throws IOException {
@@ -320,9 +324,23 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
         return hasBeenReady;
     }
 
+    /** Whether the background work has ever started, so that this instance's contracts have taken effect. */
+    boolean hasStarted() {
+        return hasStarted;
+    }
+
+    /** Ends the waits in {@code receive} before listener containers stop, because those wait for their threads. */
+    @EventListener
+    void shutdownBegan(ContextClosedEvent event) {
+        if (application.equals(event.getApplicationContext()) && context.isActive()) {
+            context.getBean(InProcessDeliveryService.class).beginShutdown();
+        }
+    }
+
     private synchronized void startIfReady() {
         if (isRunning && hasBeenReady) {
             context.start();
+            hasStarted = true;
         }
     }
 

@@ -104,7 +104,7 @@ final class TestCredentials implements SettingOverrides {
         List<String> hashes = new ArrayList<>(producer.tokens());
         List<String> signingKeys = new ArrayList<>(producer.signingKeys());
         List<String> secrets = new ArrayList<>(producer.secrets());
-        if (producer.needsToken() || !producer.hasCredentials()) { // A producer without credentials uses only Kafka.
+        if (producer.needsToken() || !producer.hasCredentials()) { // The token stands in for a broker.
             hashes.add(hash(tokens.computeIfAbsent(producer.name(), name -> randomText())));
         }
         if (!signingKeys.isEmpty()) {

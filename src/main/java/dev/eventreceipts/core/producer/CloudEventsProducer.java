@@ -4,14 +4,15 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A producer that sends CloudEvents, to {@code /events} or through a Kafka topic. */
+/** A producer that sends CloudEvents, to {@code /events} or through a broker. */
 public record CloudEventsProducer(
         String name,
         List<String> sources,
         HttpAccess access,
         @Nullable Duration expectEvery,
         List<String> signingKeys,
-        boolean acknowledgesRejected)
+        boolean acknowledgesRejected,
+        boolean isInProcess)
         implements Producer {
 
     @Override

@@ -18,8 +18,11 @@ public sealed interface Producer permits CloudEventsProducer, Provider {
     @Nullable
     Duration expectEvery();
 
-    /** Whether this producer has credentials for HTTP requests. Without them, it only sends through Kafka. */
+    /** Whether this producer has credentials for HTTP requests. Without them, it only sends through a broker. */
     boolean hasCredentials();
+
+    /** Whether the application may pass this producer's messages to {@code EventReceipts.receive}. */
+    boolean isInProcess();
 
     /** Whether this producer may send events with the given {@code source}. */
     default boolean maySend(String source) {

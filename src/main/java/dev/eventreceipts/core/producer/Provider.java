@@ -26,7 +26,8 @@ public record Provider(
         @Nullable String url,
         @Nullable String verifyToken,
         @Nullable String forwardTo,
-        boolean hasTenants)
+        boolean hasTenants,
+        boolean isInProcess)
         implements Producer {
 
     /** A provider's default source is this prefix, followed by its name. */

@@ -6,6 +6,8 @@ public enum GapCause {
     OVERLOADED("The receiver had no memory for more requests (503)."),
     RATE_EXCEEDED("The producer exceeded its rate (429)."),
     TOO_LARGE("A body was larger than event-receipts.max-event-size (413)."),
+    MESSAGE_TOO_LARGE("A message was larger than event-receipts.max-event-size. If the broker requeues it, it returns"
+            + " until you raise that limit or remove the message from its queue."),
     FOREIGN_SOURCE("An event had a source that the producer may not use (403). The log names it."),
     NOT_REDELIVERED("GitHub lists deliveries that have not arrived, and has not redelivered them."),
     REMOVED_BY_KAFKA("Kafka has removed records before they were read, usually because their retention had passed."

@@ -9,7 +9,7 @@ import org.springframework.util.unit.DataSize;
  * The limits of a delivery.
  *
  * @param maxEventSize the largest body of a delivery, from 64KB to 64MB. The default is {@code 256KB}, and {@code 5MB}
- *     for providers' webhooks
+ *     for providers' webhooks and for {@code EventReceipts.receive}
  */
 @ConfigurationProperties("event-receipts")
 public record DeliveryProperties(@Nullable DataSize maxEventSize) {
