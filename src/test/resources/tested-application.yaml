@@ -18,6 +18,9 @@ event-receipts:
     pubsub:
       webhook: { type: acme.published }
       jwt: { issuer: "https://issuer.invalid", audience: receiver, subject: "1234" }
+    queue:
+      in-process: true
+      webhook: { id: "{/eventId}", type: "{__TypeId__}" }
     with-token:
       sources: ["urn:shop"]
       tokens: [88cc4600551e64b7cb97dd7f63ebad405255e5d17bdd71ee9fe1ed5cc20d0b3b]

@@ -49,6 +49,10 @@ public final class RunningReceiver implements AutoCloseable {
                 .run(arguments.toArray(String[]::new)));
     }
 
+    public EventReceipts receipts() {
+        return context.getBean(EventReceipts.class);
+    }
+
     public Receiver client() {
         return new Receiver(port());
     }

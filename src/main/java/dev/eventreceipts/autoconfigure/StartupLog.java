@@ -3,6 +3,7 @@ package dev.eventreceipts.autoconfigure;
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.EventRules;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.producer.Producer;
 import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
@@ -133,15 +134,10 @@ final class StartupLog {
         return (hasTls ? "https://" : "http://") + (name.contains(":") ? "[" + name + "]" : name) + ":" + port;
     }
 
-    /** Whether all producers are webhook providers. In that case, the log omits the URL for CloudEvents. */
-    private boolean hasOnlyProviders() {
-        return !producers.providers().isEmpty()
-                && producers.cloudEventsProducers().isEmpty();
-    }
-
     private List<String> deliveryUrls(String baseUrl) {
         List<String> urls = new ArrayList<>();
-        if (!hasOnlyProviders()) {
+        if (producers.names().isEmpty()
+                || producers.cloudEventsProducers().stream().anyMatch(Producer::hasCredentials)) {
             urls.add(baseUrl + "/events");
         }
         WebhookPaths paths = beans.getBean(WebhookPaths.class);
@@ -152,6 +148,9 @@ final class StartupLog {
                 .topics()
                 .values()
                 .forEach(topic -> urls.add("the topic " + topic.name()));
+        if (producers.all().stream().anyMatch(Producer::isInProcess)) {
+            urls.add("EventReceipts.receive");
+        }
         return urls;
     }
 

@@ -44,7 +44,7 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
         UNHANDLED("unhandled", "unhandled"),
         REJECTED("rejected", "rejections"),
         UNAUTHORIZED("unauthorized", "unauthorized"),
-        UNAVAILABLE("answered with 503", "unavailable"),
+        UNAVAILABLE("failed temporarily", "unavailable"),
         ACCEPTED_BY_CONSUMER("accepted", "accepted"),
         DELIVERED("delivered", "delivered"),
         FILTERED("filtered", "filtered"),

@@ -58,6 +58,7 @@ class ProducerPages {
         CURL_WITH_TOKEN,
         SIGNED_REQUEST,
         TOPIC,
+        IN_PROCESS,
         STRIPE,
         GITHUB,
         OTHER_PROVIDER
@@ -67,7 +68,7 @@ class ProducerPages {
      * Where a producer sends its events.
      *
      * @param name null while no producers are configured
-     * @param url only its path if the host is not known
+     * @param url only its path if the host is not known; empty if the producer sends only through a broker
      * @param source a source that the producer may use
      */
     record Setup(@Nullable String name, String url, String source, FirstEvent firstEvent) {
@@ -121,21 +122,24 @@ class ProducerPages {
                 .orElse("*")
                 .replaceFirst("^\\*$", "urn:checkout:")
                 .replaceFirst("(?<=[:/#])$", "orders");
+        if (!producer.hasCredentials()) {
+            return new Setup(
+                    producer.name(), "", source, producer.isInProcess() ? FirstEvent.IN_PROCESS : FirstEvent.TOPIC);
+        }
         if (producer instanceof Provider provider) {
             return new Setup(
                     producer.name(), paths.describeUrl(provider, receiverUrl()), source, findFirstEvent(provider));
         }
         boolean signs = !((CloudEventsProducer) producer).signingKeys().isEmpty();
-        FirstEvent unsigned = producer.access().needsToken() ? FirstEvent.CURL_WITH_TOKEN : FirstEvent.TOPIC;
         return new Setup(
-                producer.name(), receiverUrl() + "/events", source, signs ? FirstEvent.SIGNED_REQUEST : unsigned);
+                producer.name(),
+                receiverUrl() + "/events",
+                source,
+                signs ? FirstEvent.SIGNED_REQUEST : FirstEvent.CURL_WITH_TOKEN);
     }
 
     /** Recognizes Stripe and GitHub by the headers in their definitions, because a producer may have any name. */
     private static FirstEvent findFirstEvent(Provider provider) {
-        if (!provider.hasCredentials()) {
-            return FirstEvent.TOPIC;
-        }
         SignatureScheme signature = provider.definition().signature();
         if (signature != null && "Stripe-Signature".equals(signature.header())) {
             return FirstEvent.STRIPE;

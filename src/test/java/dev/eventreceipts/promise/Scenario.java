@@ -53,7 +53,8 @@ final class Scenario implements AutoCloseable {
     private record Operation(int weight, Runnable action) {}
 
     private final List<Operation> operations = List.of(
-            new Operation(24, this::deliver),
+            new Operation(16, this::deliver),
+            new Operation(12, this::receive),
             new Operation(6, () -> repeat(8, this::deliver)),
             new Operation(8, this::deliverBatch),
             new Operation(3, this::deliverInvalidEvent),
@@ -162,6 +163,7 @@ final class Scenario implements AutoCloseable {
                 "--event-receipts.operators.ada.password=" + BCrypt.hashpw("secret", BCrypt.gensalt(4))));
         for (String producer : PRODUCERS) { // Its name is its token.
             String prefix = "--event-receipts.producers." + producer;
+            settings.add(prefix + ".in-process=true");
             settings.add(prefix + ".sources=" + Receiver.SOURCE);
             settings.add(prefix + ".tokens=" + Fingerprint.sha256(producer.getBytes(UTF_8)));
         }
@@ -191,6 +193,22 @@ final class Scenario implements AutoCloseable {
         assertThat(response.status())
                 .as(response.text())
                 .isEqualTo(isAcknowledged(event) && status >= 400 ? 200 : status);
+    }
+
+    /** The application passes on a broker's message, which is sometimes invalid. */
+    private void receive() {
+        Event event = randomEvent();
+        Map<String, String> headers = headers(event);
+        if (random.nextInt(6) == 0) {
+            history.add("receive without a subject " + event);
+            headers.remove("ce-subject");
+            model.storeInvalid(event);
+        } else {
+            history.add("receive " + event);
+            model.deliver(event);
+        }
+        running.receipts()
+                .receive(Model.producerOf(event.id()), headers, data(event).getBytes(UTF_8));
     }
 
     /** A contract gains or renames the field for the amount. Then a recorded id comes with another amount. */

@@ -143,7 +143,7 @@ class WebhookTesterIntegrationTests {
 
         @WebhookListener(
                 id = "catch-all",
-                from = {"telnyx", "twilio", "acme", "pubsub"},
+                from = {"telnyx", "twilio", "acme", "pubsub", "queue"},
                 type = "*")
         void catchAll() {}
 
@@ -173,6 +173,12 @@ class WebhookTesterIntegrationTests {
         public Validator getValidator() {
             return Validator.forInstanceOf(Void.class, (value, errors) -> {});
         }
+    }
+
+    @Test
+    void sendsForAnInProcessProducer() {
+        assertThat(webhooks.send("queue", "com.acme.OrderPaid", "{\"eventId\":\"%s\"}".formatted(id)))
+                .isDeliveredTo("catch-all");
     }
 
     /** Spring-test and the tester are on the class path, but this application is not started by a test context. */

@@ -13,6 +13,7 @@ import dev.eventreceipts.outbound.listener.BasketListener;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import tools.jackson.core.JsonPointer;
 
 /**
@@ -75,7 +76,8 @@ public final class EventFuzzer {
                     false,
                     false,
                     new EventRules.SchemaVersion(JsonPointer.compile("/v"), "schemaversion")),
-            Map.of());
+            Map.of(),
+            Set.of());
 
     private static final String DATA = """
             {"v":2,"id":"o1","amount":1.5e1,"count":2,"status":"paid","tags":["a",{"amount":1}]}""";

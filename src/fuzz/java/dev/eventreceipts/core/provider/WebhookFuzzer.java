@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import org.springframework.util.CollectionUtils;
 import tools.jackson.core.JsonPointer;
@@ -65,7 +66,8 @@ public final class WebhookFuzzer {
         if (webhook.signature() != null) {
             webhook.verifier().verify(request, secrets, now);
         }
-        var reader = new CloudEventReader(RULES, Map.of("provider", event -> webhook.attributes("urn:a", event)));
+        var reader =
+                new CloudEventReader(RULES, Map.of("provider", event -> webhook.attributes("urn:a", event)), Set.of());
         List<String> names = sent.headers().stream().map(Header::name).toList();
         for (Delivery event : webhook.splitter().toDeliveries("provider", request, names)) {
             EventFuzzer.process(event, reader.read(event));

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -37,12 +38,16 @@ public final class CloudEventReader {
 
     private final EventRules rules;
     private final Map<String, Function<Delivery, Map<String, Object>>> webhooks;
+    private final Set<String> inProcessProducers;
 
     /** @param webhooks for each provider's producer name, the function that finds the attributes in its webhooks */
-    public CloudEventReader(EventRules rules, Map<String, Function<Delivery, Map<String, Object>>> webhooks) {
-
+    public CloudEventReader(
+            EventRules rules,
+            Map<String, Function<Delivery, Map<String, Object>>> webhooks,
+            Set<String> inProcessProducers) {
         this.rules = rules;
         this.webhooks = webhooks;
+        this.inProcessProducers = inProcessProducers;
     }
 
     public EventRules rules() {
@@ -129,9 +134,10 @@ public final class CloudEventReader {
                 return undeclared;
             }
             if (event.attributes().isEmpty()) {
-                String advice = delivery.recordKey() == null
+                boolean isInProcess = delivery.producer() != null && inProcessProducers.contains(delivery.producer());
+                String advice = delivery.recordKey() == null && !isInProcess
                         ? "This request is not a CloudEvent. Send plain JSON to /webhooks/<producer>, and give that producer a webhook definition."
-                        : "This record is not a CloudEvent. To read plain JSON, give the topic's producer a webhook definition.";
+                        : "This message is not a CloudEvent. To read plain JSON, give its producer a webhook definition.";
                 return addAdvice(readSingle(event, delivery), advice);
             }
         }

@@ -96,7 +96,7 @@ final class GroupWriter {
         } catch (DataAccessException | TransactionException e) {
             delivery.outcomes.completeExceptionally(e);
         } catch (RuntimeException | Error e) {
-            log.error("A delivery could be neither recorded nor stored as a rejection, and is answered with 503", e);
+            log.error("A delivery could be neither recorded nor stored as a rejection, so it must be retried", e);
             delivery.outcomes.completeExceptionally(e);
         }
     }

@@ -125,8 +125,9 @@ class RevisionCoordinator implements SmartLifecycle {
             throw interrupted(e);
         }
         if (!hasWarnedOfEarlyDelivery.getAndSet(true)) {
-            log.warn("Deliveries get 503 until the application is ready, because its contracts are not active before."
-                    + " Send traffic only to ready instances, and check that every ApplicationRunner returns");
+            log.warn(
+                    "Deliveries are not accepted until the application is ready, because its contracts are not active before."
+                            + " Send traffic only to ready instances, and check that every ApplicationRunner returns");
         }
         throw new ProblemException(ProblemType.NOT_READY, "This instance is still starting. Send the request again.");
     }

@@ -132,7 +132,7 @@ class ProducerDetector implements IncidentDetector {
                 requests.first());
     }
 
-    private static Finding describeSilence(ProducerState state, Duration limit, Instant lastFailure) {
+    private Finding describeSilence(ProducerState state, Duration limit, Instant lastFailure) {
         String last = state.lastEventAt().isAfter(Instant.EPOCH)
                 ? "The last event came at %s. "
                 : "No event has come since monitoring began at %s. ";
@@ -140,6 +140,13 @@ class ProducerDetector implements IncidentDetector {
                 ? "Requests with a wrong signature or token have come since. Check whether the producer's secret has changed."
                 : "No requests with a wrong signature or token have come since. Check that the producer uses the right URL,"
                         + " and has not disabled the endpoint.";
+        if (producers
+                .find(state.name())
+                .filter(producer -> !producer.hasCredentials())
+                .isPresent()) {
+            advice =
+                    "Check that the producer publishes its events, and that this application gets them from the broker.";
+        }
         return new Finding(
                 IncidentKind.PRODUCER_SILENT,
                 state.name(),

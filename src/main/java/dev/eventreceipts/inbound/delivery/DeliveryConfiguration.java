@@ -3,6 +3,7 @@ package dev.eventreceipts.inbound.delivery;
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventRules;
+import dev.eventreceipts.core.producer.Producer;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.revision.ContractRegistry;
@@ -11,7 +12,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
@@ -36,8 +39,12 @@ class DeliveryConfiguration {
                     provider.name(),
                     delivery -> provider.definition().attributes(provider.sourceOf(delivery.tenant()), delivery));
         }
+        Set<String> inProcess = producers.all().stream()
+                .filter(Producer::isInProcess)
+                .map(Producer::name)
+                .collect(Collectors.toSet());
         boolean isSample = contracts.isSample() && producers.names().isEmpty();
-        return new CloudEventReader(isSample ? rulesOfSample(environment) : rules, webhooks);
+        return new CloudEventReader(isSample ? rulesOfSample(environment) : rules, webhooks, inProcess);
     }
 
     /**

@@ -287,7 +287,7 @@ public class ProducerAuthentication {
         if (hasToken) {
             rejectTokenOfOtherEndpoint(request, candidates);
 
-            if (!candidates.isEmpty()) {
+            if (candidates.stream().anyMatch(Producer::hasCredentials)) {
                 activity.noteWrongCredentials(candidates.get(0) instanceof Provider provider ? provider.name() : null);
             }
             throw unauthorized(

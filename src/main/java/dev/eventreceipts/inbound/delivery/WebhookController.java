@@ -127,9 +127,11 @@ class WebhookController {
     private Provider findProvider(String name, @Nullable String tenant, HttpServletRequest request) {
         Provider provider = producers
                 .findProvider(name)
-                .orElseThrow(() -> new ProblemException(
-                        ProblemType.NOT_FOUND,
-                        "The path must end in the name of a producer that is configured with a webhook."));
+                .filter(Provider::hasCredentials)
+                .orElseThrow(
+                        () -> new ProblemException(
+                                ProblemType.NOT_FOUND,
+                                "The path must end in the name of a producer that is configured with a webhook, and with secrets or tokens."));
         DeliveryMetrics.setProducer(request, provider.name());
         ProblemType.NOT_FOUND.throwIf(
                 tenant != null && !provider.hasTenants(),

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonPointer;
@@ -85,7 +86,7 @@ final class Deliveries {
                 requireSubject,
                 requireSchemaVersion,
                 new EventRules.SchemaVersion(JsonPointer.compile("/schemaVersion"), extension));
-        return new CloudEventReader(rules, Map.of()).read(delivery);
+        return new CloudEventReader(rules, Map.of(), Set.of()).read(delivery);
     }
 
     /** The only event of a delivery that must be valid. */

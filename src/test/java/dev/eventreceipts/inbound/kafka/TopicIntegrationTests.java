@@ -405,7 +405,7 @@ class TopicIntegrationTests {
         await().atMost(Duration.ofSeconds(30))
                 .until(() -> operator.get("/rejections?reason=missing-id")
                         .text()
-                        .contains("give the topic's producer a webhook definition"));
+                        .contains("give its producer a webhook definition"));
     }
 
     @Test
@@ -427,7 +427,7 @@ class TopicIntegrationTests {
         assertThat(running.client()
                         .post("/webhooks/warehouse", Map.of("Count-Id", "forged"), json)
                         .status())
-                .isEqualTo(401);
+                .isEqualTo(404);
         assertThat(running.consolePage("/console/producer?name=warehouse")).doesNotContain("/webhooks/warehouse");
     }
 
