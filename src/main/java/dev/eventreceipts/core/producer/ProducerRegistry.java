@@ -4,6 +4,7 @@ import dev.eventreceipts.core.cloudevent.OwnEvents;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,12 +22,18 @@ import org.springframework.stereotype.Component;
 public class ProducerRegistry {
 
     private final Map<String, Producer> byName = new LinkedHashMap<>();
+    private final Set<String> ownOnBroker = new HashSet<>();
 
     /** The name of the one producer that lists no sources, if any. */
     private final @Nullable String withoutSources;
 
     public ProducerRegistry(ProducerProperties properties) {
-        properties.producers().forEach((name, entry) -> byName.put(name, entry.toProducer()));
+        properties.producers().forEach((name, entry) -> {
+            byName.put(name, entry.toProducer());
+            if (entry.isOwnOnBroker(properties.topics())) {
+                ownOnBroker.add(name);
+            }
+        });
         this.withoutSources = properties.producers().values().stream()
                 .filter(entry -> entry.sources().isEmpty())
                 .map(ProducerProperties.Entry::name)
@@ -69,6 +76,14 @@ public class ProducerRegistry {
 
     public boolean isProvider(@Nullable String name) {
         return findProvider(name).isPresent();
+    }
+
+    /**
+     * Whether this is a team's own producer on a broker: it has a topic or {@code in-process}, and is not a known
+     * provider whose webhooks the broker merely passes on.
+     */
+    public boolean isOwnOnBroker(@Nullable String name) {
+        return ownOnBroker.contains(name);
     }
 
     /**

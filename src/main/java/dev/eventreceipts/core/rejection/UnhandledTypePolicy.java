@@ -25,7 +25,8 @@ import org.springframework.stereotype.Component;
  * no incident about old events, and retention does not depend on what one instance knows about the contracts.
  *
  * <p>A release may remove a consumer or one of its types by mistake. So a type to which any revision has subscribed is
- * unhandled only after a person has dismissed its incident.
+ * unhandled only after a person has dismissed its incident. The same holds for every type of a team's own producer on a
+ * broker, because a new type there may be a renamed class.
  */
 @Component
 public class UnhandledTypePolicy implements SmartInitializingSingleton {
@@ -64,12 +65,12 @@ public class UnhandledTypePolicy implements SmartInitializingSingleton {
      * subscribes, and needs no incident. For stored events, see {@link Rejection#isUnhandled}.
      */
     public boolean contains(RejectionCause cause) {
-        return hadNoSubscriber(cause) && !isSubscribedSinceDismissal(cause);
+        return hadNoSubscriber(cause) && !needsDismissal(cause);
     }
 
     /**
-     * Records that a person has dismissed an incident. If the incident is about a provider's type that has lost its
-     * subscribers, later events of that type no longer open an incident.
+     * Records that a person has dismissed an incident. If the incident is about a provider's type without subscribers,
+     * later events of that type no longer open an incident.
      */
     public void noteDismissal(RejectionCause cause) {
         if (hadNoSubscriber(cause) && !contains(cause)) {
@@ -97,9 +98,13 @@ public class UnhandledTypePolicy implements SmartInitializingSingleton {
         dismissedAt = latest;
     }
 
-    private boolean isSubscribedSinceDismissal(RejectionCause cause) {
+    private boolean needsDismissal(RejectionCause cause) {
         String type = typeOf(cause);
-        Instant dismissal = dismissedAt.getOrDefault(new ProviderType(cause.producer(), type), Instant.MIN);
+        var key = new ProviderType(cause.producer(), type);
+        if (producers.isOwnOnBroker(cause.producer()) && !dismissedAt.containsKey(key)) {
+            return true;
+        }
+        Instant dismissal = dismissedAt.getOrDefault(key, Instant.MIN);
         return contracts.periods().stream()
                 .anyMatch(period -> period.to().isAfter(dismissal) && period.subscribesTo(type, cause.producer()));
     }

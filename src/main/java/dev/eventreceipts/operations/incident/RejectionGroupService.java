@@ -44,9 +44,10 @@ public class RejectionGroupService implements IncidentDetector {
 
     /**
      * The type and version names that an incident may show. Any other name is hidden unless a contract lists it,
-     * because senders choose these names, which may contain personal data or chat markup.
+     * because senders choose these names, which may contain personal data or chat markup. The name of a nested class
+     * has a dollar sign.
      */
-    private static final Pattern PLAIN_NAME = Pattern.compile("[\\w./-]{1,100}(:\\w{1,50})?");
+    private static final Pattern PLAIN_NAME = Pattern.compile("[\\w$./-]{1,100}(:\\w{1,50})?");
 
     private static final String OWN_EVENTS = "own/";
     private static final int MAX_GROUPS_PER_INCIDENT = 10;

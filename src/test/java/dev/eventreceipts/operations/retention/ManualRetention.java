@@ -3,6 +3,7 @@ package dev.eventreceipts.operations.retention;
 import dev.eventreceipts.RunningReceiver;
 import java.time.Duration;
 import java.time.Instant;
+import org.springframework.beans.factory.BeanFactory;
 
 /** Runs retention as if everything had expired. */
 public final class ManualRetention {
@@ -12,6 +13,11 @@ public final class ManualRetention {
     /** Removes one batch by the receiver's own limits. */
     public static void removeBatch(RunningReceiver running, Instant now) {
         removeBatch(running, running.bean(RetentionLimits.class), now);
+    }
+
+    /** @param receiver the receiver's own context in an application */
+    public static void removeBatch(BeanFactory receiver, Instant now) {
+        receiver.getBean(Retention.class).removeBatch(receiver.getBean(RetentionLimits.class), now);
     }
 
     public static void removeBatch(RunningReceiver running, RetentionLimits limits, Instant now) {
