@@ -19,6 +19,7 @@
   <packaging>pom</packaging>
 
   <modules>
+    <module>../examples/rabbitmq</module>
     <module>../examples/shop</module>
     <module>../examples/stock</module>
     <module>../examples/stripe</module>

@@ -84,7 +84,7 @@ class DocumentationTests {
 
     /** An example's POM can be copied into another project, so it names its versions itself. */
     @ParameterizedTest
-    @ValueSource(strings = {"shop", "stock", "stripe"})
+    @ValueSource(strings = {"rabbitmq", "shop", "stock", "stripe"})
     void exampleUsesTheVersionsOfThisProject(String example) throws IOException {
         String versions = "(?s)(?:starter-parent|event-receipts)</artifactId>\\s+<version>(.*?)<";
 

@@ -1,0 +1,1 @@
+create table if not exists order_history (id bigint generated always as identity, order_id varchar, status varchar);
