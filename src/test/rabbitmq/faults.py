@@ -17,7 +17,7 @@ import pika
 LOOPBACK = "127.0.0.1"
 QUEUE = "orders"
 UNPRIVILEGED = {"user": 65534, "group": 65534}  # PostgreSQL refuses to run as root
-OUTAGE_SECONDS = 15  # longer than one attempt to store a message
+HOLD_SECONDS = 10  # longer than two attempts to store a message
 
 
 def is_listening(port):
@@ -197,6 +197,14 @@ def count_queued():
     return channel.queue_declare(QUEUE, passive=True).method.message_count
 
 
+def expect_application_to_hold(messages):
+    """The application must fetch the messages, and neither acknowledge nor return them."""
+    await_value("messages that the application has not fetched", count_queued, 0)
+    time.sleep(HOLD_SECONDS)
+    expect("unacknowledged messages", published - Relay.acknowledged, len(messages))
+    expect("messages that were returned to the broker", Relay.refused, 0)
+
+
 def open_rejections():
     return query("select encode(body, 'escape') from event_receipts_rejection where resolution = 'open'")
 
@@ -208,7 +216,11 @@ POISON = '{"eventId": "poison", "orderId": '
 
 def backlog_at_first_start_keeps_its_order():
     backlog = publish_changes("backlog", 50)
+    hold = pathlib.Path("hold-startup")
+    hold.touch()
     start_application()
+    expect_application_to_hold(backlog)
+    hold.unlink()
     await_effects(backlog)
 
 
@@ -229,11 +241,8 @@ def kill_between_commit_and_acknowledgement_causes_no_second_effect():
 
 def database_outage_keeps_the_order():
     stop("postgres", signal.SIGQUIT)  # without a checkpoint, as in a crash
-    acknowledged = Relay.acknowledged
     waiting = publish_changes("outage", 20)
-    await_value("messages that the application has not fetched", count_queued, 0)
-    time.sleep(OUTAGE_SECONDS)
-    expect("acknowledgements during the outage", Relay.acknowledged - acknowledged, 0)
+    expect_application_to_hold(waiting)
     start_database()
     await_effects(waiting)
 
@@ -279,5 +288,6 @@ except Exception:
     subprocess.call("tail -n 60 *.log | cut -c 1-300", shell=True)
     raise
 finally:
-    for running in reversed(list(processes)):
-        stop(running)
+    for program in "application", "postgres", "rabbitmq", "epmd":  # PostgreSQL waits for its clients to end.
+        if program in processes:
+            stop(program, signal.SIGKILL if program == "application" else signal.SIGTERM)
