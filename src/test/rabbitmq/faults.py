@@ -130,7 +130,7 @@ def start_broker():
 def open_queue():
     opened = pika.BlockingConnection(pika.ConnectionParameters(LOOPBACK, AMQP_PORT, heartbeat=0)).channel()
     opened.confirm_delivery()
-    opened.queue_declare(QUEUE, durable=True)
+    opened.queue_declare(QUEUE, durable=True, arguments={"x-single-active-consumer": True})
     return opened
 
 
@@ -266,6 +266,24 @@ def deployment_repairs_a_changed_payload():
     await_effects(publish_changes("after-repair", 2, field="state"))
 
 
+def graceful_stop_hands_the_queue_over_in_order():
+    """This script plays the standby instance. The backlog is larger than what the application prefetches."""
+    received = []
+    standby = open_queue()
+    standby.basic_consume(QUEUE, lambda *message: received.append(json.loads(message[-1])["status"]), auto_ack=True)
+    processes["application"].send_signal(signal.SIGSTOP)
+    backlog = publish_changes("handover", 1000)
+    processes["application"].send_signal(signal.SIGCONT)
+    stop("application")
+
+    def has_got_the_rest():
+        standby.connection.process_data_events(0.1)
+        return backlog[-1] in received and Relay.acknowledged + len(received) >= published
+
+    await_value("the standby has got the remaining messages", has_got_the_rest, True)
+    expect("the standby has got the end of the backlog, in order", received == backlog[-len(received):], True)
+
+
 relay = socketserver.ThreadingTCPServer((LOOPBACK, 0), Relay)
 threading.Thread(target=relay.serve_forever, daemon=True).start()
 relay.daemon_threads = True
@@ -280,6 +298,7 @@ try:
         database_outage_keeps_the_order,
         poison_message_is_stored_and_blocks_nothing,
         deployment_repairs_a_changed_payload,
+        graceful_stop_hands_the_queue_over_in_order,
     ):
         begun = time.monotonic()
         test()

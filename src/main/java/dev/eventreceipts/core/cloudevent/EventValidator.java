@@ -120,6 +120,10 @@ final class EventValidator {
             if (isMissing(name)) {
                 String setting =
                         name.equals("subject") ? " To make it optional, set event-receipts.require-subject=false." : "";
+                if (isWebhook) {
+                    setting =
+                            " The template for " + name + " in the producer's definition finds no value in this event.";
+                }
                 add(new Violation(
                         Reason.MISSING_ATTRIBUTE,
                         name,

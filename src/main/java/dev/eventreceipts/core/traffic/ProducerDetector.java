@@ -127,7 +127,11 @@ class ProducerDetector implements IncidentDetector {
                 IncidentKind.EVENTS_MISSING,
                 producer,
                 "Events%s may be missing".formatted(producer.isEmpty() ? "" : " from " + describe(producer)),
-                period + causes + " Have those events sent again, and then dismiss this incident.",
+                period
+                        + causes
+                        + (gap.has(GapCause.MESSAGE_TOO_LARGE)
+                                ? " Then dismiss this incident."
+                                : " Have those events sent again, and then dismiss this incident."),
                 requests.count(),
                 requests.first());
     }

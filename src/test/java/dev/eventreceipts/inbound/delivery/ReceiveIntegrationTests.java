@@ -205,6 +205,24 @@ class ReceiveIntegrationTests {
                 .isEqualTo(200);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"outbox_id", "correlationId", "idempotency-key"})
+    void messagesWhoseIdIsNotFoundStaySeparateRejections(String header) {
+        byte[] body = "{\"order\":\"%s\"}".formatted(id).getBytes(UTF_8);
+
+        receipts.receive("shop", Map.of(header, 1), body);
+        receipts.receive("shop", Map.of(header, 2), body);
+
+        assertThat(findRejections("headers", body)).hasSize(2);
+    }
+
+    @Test
+    void messageWithoutABodyIsStored() {
+        receipts.receive("shop", Map.of("message-id", id), null);
+
+        assertThat(findRejections("headers", new byte[0])).anyMatch(headers -> headers.contains(id));
+    }
+
     @Test
     void replayReadsTheStoredHeaders() {
         receipts.receive("shop", Map.of("__TypeId__", "com.acme.Größe"), body(id));

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.springframework.amqp.core.MessageProperties;
 import org.springframework.amqp.core.Queue;
+import org.springframework.amqp.core.QueueBuilder;
 import org.springframework.amqp.rabbit.connection.ConnectionFactory;
 import org.springframework.amqp.rabbit.listener.SimpleMessageListenerContainer;
 import org.springframework.context.annotation.Bean;
@@ -16,13 +17,14 @@ class RabbitConfiguration {
 
     @Bean
     Queue ordersQueue() {
-        return new Queue("orders");
+        return QueueBuilder.durable("orders").singleActiveConsumer().build();
     }
 
     @Bean
     SimpleMessageListenerContainer ordersContainer(ConnectionFactory connections, EventReceipts receipts) {
         var container = new SimpleMessageListenerContainer(connections);
         container.setQueueNames("orders");
+        container.setForceStop(true); // Otherwise, the next instance overtakes the prefetched messages at shutdown.
         container.setMessageListener(message -> {
             MessageProperties properties = message.getMessageProperties();
             Map<String, Object> headers = new HashMap<>(properties.getHeaders());
