@@ -62,7 +62,7 @@ public final class LargeDatabase {
                 /receipts?source=urn:checkout:partner
                 /receipts?consumer=orders-projection@1&schemaVersion=2
                 /receipts?type=unknown
-                /events?source=urn:checkout:orders&id=old-77
+                /event-history?source=urn:checkout:orders&id=old-77
                 /events.jsonl?source=urn:checkout:partner
                 /consumers/orders-projection@1/usage
                 /rejections

@@ -96,7 +96,7 @@ final class ResponseValidator {
         }
         String mediaType = response.headers().getOrDefault("Content-Type", "").split(";")[0];
         if (mediaType.equals(
-                "application/cloudevents+json")) { // If GET /events listed it, generated clients would ask for it.
+                "application/cloudevents+json")) { // If it were described, generated clients would ask for it.
             return schemaAt("/components/schemas/CloudEvent").validate(response.body());
         }
 

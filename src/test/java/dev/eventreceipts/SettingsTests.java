@@ -64,7 +64,7 @@ class SettingsTests {
             `event-receipts.producers.a:\\n  { webhook: slack, secrets: 012345670123 }` | 2:30: event-receipts.producers.a.secrets was not read as a string
             `event-receipts.producers.a:\\n  { webhook: slack, secrets: [k,8HqZ3vLm0w] }` | 2:31: event-receipts.producers.a.secrets is easy to guess
             `event-receipts.producers.a:\\n  { webhook: meta, verify-token: "${UNSET:}" }` | 2:34: event-receipts.producers.a.verify-token has a placeholder
-            `event-receipts.targets.a:\\n  { url: "http://a", idempotent: true, signing-key: "whsec_${UNSET}" }` | 2:53: event-receipts.targets.a.signing-key must be whsec_ and at least 24 bytes
+            `event-receipts.targets.a:\\n  { url: "http://a", idempotent: true, signing-key: "whsec_short" }` | 2:53: event-receipts.targets.a.signing-key must be whsec_ and at least 24 bytes
             `event-receipts:\\n  boundary: orders`           | 2:13: event-receipts.boundary must be a group of keys
             `event-receipts:\\n  boundary:\\n    name: A b`  | 3:11: event-receipts.boundary.name must consist of lower-case letters, digits and hyphens
             `event-receipts:\\n  max-event-size: big`        | 2:19: event-receipts.max-event-size must be a size, such as 256KB
@@ -81,7 +81,7 @@ class SettingsTests {
             `event-receipts.producers:\\n  stripe: 8HqZ3vLm0w` | 2:11: event-receipts.producers.stripe must be a group of keys
             `event-receipts.producers:\\n  stripe.secret: 8HqZ3vLm0w` | 2:18: The elements [event-receipts.producers.stripe.secret] were left unbound
             `event-receipts.producers:\\n  stripe.secrets[1]: 8HqZ3vLm0w` | 2:22: event-receipts.producers.stripe.secrets must be a whole list
-            `event-receipts.producers:\\n  stripe.secrets: "${UNSET:}"` | 2:19: event-receipts.producers.stripe.secrets has a placeholder or a variable that is not set
+            `event-receipts.producers:\\n  stripe.secrets: "${UNSET:}"` | 2:19: event-receipts.producers.stripe.secrets has a placeholder or a variable that is not set: set the variable
             `event-receipts.producers:\\n  stripe.secrets: ""` | 2:19: event-receipts.producers.stripe.secrets is missing or empty
             `event-receipts.producers:\\n  stripe: { secrets: 8HqZ3vLm0w, path: api/stripe }` | 2:40: event-receipts.producers.stripe.path must be a path such as /api/stripe
             `event-receipts.producers:\\n  shop: { sources: [urn:a], path: /shop }` | 2:35: event-receipts.producers.shop.path is only for a provider's webhooks
@@ -121,6 +121,9 @@ class SettingsTests {
             --event-receipts.topics.orders.shard=1  | shard must be a number and the count of all shards
             --event-receipts.targets.orders.topic=a | topics of targets need spring.kafka.bootstrap-servers
             --spring.datasource.url=jdbc:h2:mem:a   | This H2 database would lose events
+            --event-receipts.producers.a.tokens=${UNSET} | set the variable
+            --event-receipts.producers.a.signing-keys=${UNSET} | set the variable
+            --event-receipts.operators.a.password=${UNSET} | set the variable
             --standalone.image=true                 | Set SPRING_DATASOURCE_URL
             """)
     void wrongArgumentIsReported(String argument, String message, CapturedOutput output) {

@@ -44,7 +44,8 @@ public final class SecretValidator {
     public static void requireReal(String key, String secret) {
         Assert.isTrue(
                 !PLACEHOLDER.matcher(secret).matches(),
-                key + " has a placeholder or a variable that is not set: write the real secret");
+                key
+                        + " has a placeholder or a variable that is not set: set the variable, and keep the secret out of version control");
         Assert.isTrue(!NUMBER.matcher(secret).matches(), key + " was read as a number: put the secret in quotes");
         Assert.isTrue(
                 !IN_QUOTES.matcher(secret).matches(),

@@ -26,6 +26,7 @@ public final class StandardWebhooks {
      * @throws IllegalArgumentException if the text is not a key; the message does not quote it
      */
     public static void requireKey(String key, String text) {
+        Assert.doesNotContain(text, "${", key + " has a placeholder that is not set: set the variable");
         Assert.isTrue(
                 KEY.matcher(text).matches() && DEFINITION.keys().isKey(text),
                 key + " must be whsec_ and at least 24 bytes in Base64, or whpk_ and an"

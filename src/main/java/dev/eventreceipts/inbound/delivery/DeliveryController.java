@@ -152,8 +152,7 @@ class DeliveryController {
             @RequestHeader(name = "WebHook-Request-Origin", required = false) @Nullable String origin) {
         // Azure Event Grid sends this handshake. The response headers grant the permission, not the status
         // (CloudEvents webhooks 1.0.2 section 4).
-        ResponseEntity.HeadersBuilder<?> response =
-                ResponseEntity.ok().header(HttpHeaders.ALLOW, "POST, GET, HEAD, OPTIONS");
+        ResponseEntity.HeadersBuilder<?> response = ResponseEntity.ok().header(HttpHeaders.ALLOW, "POST, OPTIONS");
         Producer producer =
                 origin == null ? null : producers.findByOrigin(origin).orElse(null);
         if (origin != null && producer != null) {

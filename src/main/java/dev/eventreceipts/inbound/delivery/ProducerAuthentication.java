@@ -107,14 +107,15 @@ public class ProducerAuthentication {
 
     /**
      * Whether a request is a delivery, which this class authenticates. Deliveries bypass Spring Security's filters,
-     * because some of those read the body.
+     * because some of those read the body. Every method on a producer's path counts, because these paths are public,
+     * and nobody must be able to try an operator's password there.
      */
     public static boolean isDelivery(HttpServletRequest request) {
         String path = AccessRules.path(request);
-        if (path.equals("/events") || path.equals("/events/")) {
-            return !AccessRules.isRead(request);
-        }
-        return path.startsWith("/webhooks/") || isPostToRoot(request);
+        return path.equals("/events")
+                || path.equals("/webhooks")
+                || path.startsWith("/webhooks/")
+                || isPostToRoot(request);
     }
 
     /** Whether the request is {@code POST /}, which suggests that the sender's URL lacks {@code /events}. */

@@ -94,7 +94,7 @@ class QueryController {
      * Everything about one event: its contents, receipts and latest rejections, oldest first. With {@code Accept:
      * application/cloudevents+json}, the event as it was first recorded.
      */
-    @GetMapping("/events")
+    @GetMapping("/event-history")
     EventHistory getEvent(@RequestParam String source, @RequestParam String id) {
         EventHistoryService.History history = histories.find(source, id);
         return new EventHistory(
@@ -112,7 +112,7 @@ class QueryController {
             EventSummary event, List<EventView> events, List<ReceiptView> receipts, List<RejectionView> rejections) {}
 
     @Hidden
-    @GetMapping(path = "/events", produces = CloudEventWriter.MEDIA_TYPE)
+    @GetMapping(path = "/event-history", produces = CloudEventWriter.MEDIA_TYPE)
     byte[] getCloudEvent(@RequestParam String source, @RequestParam String id) {
         return histories.contents(source, id).stream()
                 .filter(event -> !event.dataRemoved())

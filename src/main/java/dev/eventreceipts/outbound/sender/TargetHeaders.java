@@ -69,7 +69,8 @@ final class TargetHeaders {
             String value = written.strip();
             Assert.isTrue(!RESERVED.matcher(name).matches(), key + " cannot be set, because the receiver writes it");
             Assert.isTrue(
-                    !value.isEmpty() && !value.contains("${"), key + " has a placeholder that is not set, or is empty");
+                    !value.isEmpty() && !value.contains("${"),
+                    key + " has a placeholder that is not set, or is empty: set the variable");
             Assert.isTrue(PRINTABLE_ASCII.matcher(value).matches(), key + " must be one line of ASCII characters");
             valid.put(name, value);
         });

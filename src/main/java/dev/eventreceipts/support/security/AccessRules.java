@@ -46,7 +46,7 @@ public final class AccessRules {
         return STATIC_CONTENT.matcher(path(request)).matches();
     }
 
-    public static boolean isRead(HttpServletRequest request) {
+    private static boolean isRead(HttpServletRequest request) {
         return request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
     }
 

@@ -49,7 +49,7 @@ public record OidcProperties(
                         + " that give the role");
         Assert.isTrue(
                 clientSecret == null || !clientSecret.contains("${"),
-                "client-secret has a placeholder that is not set");
+                "client-secret has a placeholder that is not set: set the variable");
         clientSecret = clientSecret == null ? null : clientSecret.strip();
     }
 

@@ -12,6 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.security.core.token.Sha512DigestUtils;
 import org.springframework.security.crypto.bcrypt.BCryptPasswordEncoder;
 import org.springframework.stereotype.Component;
@@ -26,6 +28,8 @@ import org.springframework.web.context.request.ServletRequestAttributes;
  */
 @Component
 class PasswordVerifier extends BCryptPasswordEncoder {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PasswordVerifier.class);
 
     static final int FAILURES_PER_MINUTE = 10;
 
@@ -77,6 +81,12 @@ class PasswordVerifier extends BCryptPasswordEncoder {
             }
             if (!verifiedDigests.contains(digest) && !holding(cpu, MAX_WAITING, comparison)) {
                 AuthenticationMetrics.countFailure(metrics, "none", "wrong-password");
+                if (attempt.getRemainingTokens() == 0) {
+                    LOG.warn(
+                            "The address {} has reached the limit of {} wrong passwords per minute",
+                            network,
+                            FAILURES_PER_MINUTE);
+                }
                 return false;
             }
             verifiedDigests.add(digest);

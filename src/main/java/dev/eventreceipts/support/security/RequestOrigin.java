@@ -46,7 +46,7 @@ public final class RequestOrigin {
             InetAddress address =
                     InetAddress.getByName("[" + request.getRemoteAddr().replaceAll("^\\[|[%\\]].*", "") + "]");
             return address instanceof Inet6Address
-                    ? HexFormat.of().formatHex(address.getAddress(), 0, 6)
+                    ? HexFormat.of().formatHex(address.getAddress(), 0, 6).replaceAll(".{4}", "$0:") + ":/48"
                     : address.getHostAddress();
         } catch (UnknownHostException e) {
             return "";

@@ -6,6 +6,7 @@ import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.net.MalformedURLException;
@@ -37,6 +38,7 @@ import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
 import org.springframework.security.web.firewall.HttpFirewall;
 import org.springframework.security.web.firewall.StrictHttpFirewall;
 import org.springframework.security.web.savedrequest.CookieRequestCache;
+import org.springframework.security.web.savedrequest.SavedRequest;
 import org.springframework.security.web.util.matcher.AnyRequestMatcher;
 
 /**
@@ -74,7 +76,16 @@ class SecurityConfiguration {
     @Bean
     @Order(1)
     SecurityFilterChain pages(HttpSecurity http, SessionFilter sessions) {
-        CookieRequestCache pageBeforeLogin = new CookieRequestCache();
+        CookieRequestCache pageBeforeLogin = new CookieRequestCache() {
+            @Override
+            public @Nullable SavedRequest getRequest(HttpServletRequest request, HttpServletResponse response) {
+                try {
+                    return super.getRequest(request, response);
+                } catch (IllegalArgumentException e) { // The cookie does not contain a URL.
+                    return null;
+                }
+            }
+        };
         pageBeforeLogin.setRequestMatcher(request -> request.getMethod().equals("GET"));
         SavedRequestAwareAuthenticationSuccessHandler backToPage = new SavedRequestAwareAuthenticationSuccessHandler();
         backToPage.setRequestCache(pageBeforeLogin);
@@ -84,6 +95,10 @@ class SecurityConfiguration {
                 url.startsWith("/") ? request.getContextPath() + url : url.replaceFirst("^https?://[^/]*", "")));
         AuthenticationSuccessHandler afterLogin = (request, response, operator) -> {
             sessions.rememberSettings(request.getSession(), operator);
+            LOG.info(
+                    "{} has signed in to the console from {}",
+                    operator.getName().replaceAll("\\p{Cc}", " "),
+                    RequestOrigin.networkOf(request));
             backToPage.onAuthenticationSuccess(request, response, operator);
         };
         if (singleSignOn != null) {
@@ -175,12 +190,21 @@ class SecurityConfiguration {
         return new Operator(name, BCrypt.hashpw(password, BCrypt.gensalt()), Role.ADMIN);
     }
 
-    /** Allows all headers, because each endpoint validates those that it reads. */
+    /**
+     * Allows all headers, because each endpoint validates those that it reads. Rejects paths with needlessly encoded
+     * characters: a proxy passes {@code /%65vents} on as the public {@code /events}, and it would reach the login.
+     */
     @Bean
     HttpFirewall firewall() {
         StrictHttpFirewall firewall = new StrictHttpFirewall();
         firewall.setAllowedHeaderNames(name -> true);
         firewall.setAllowedHeaderValues(value -> true);
+        for (int character = 0; character < 128; character++) {
+            if (Character.isLetterOrDigit(character) || character == '-' || character == '_') {
+                firewall.getEncodedUrlBlocklist()
+                        .addAll(List.of("%%%x".formatted(character), "%%%X".formatted(character)));
+            }
+        }
         return firewall;
     }
 }

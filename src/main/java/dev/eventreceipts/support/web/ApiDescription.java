@@ -68,7 +68,7 @@ class ApiDescription {
             new Group("CloudEvents", "(POST|OPTIONS) /events"),
             new Group("Receipts", ".* /receipts.*"),
             new Group("Webhooks", ".* /webhooks.*"),
-            new Group("Stored events", ".* /(events|types|unhandled-types).*"),
+            new Group("Stored events", ".* /(event-history|events|types|unhandled-types).*"),
             new Group("Rejections and replays", ".* /(rejections|replays).*"),
             new Group("Consumers and contracts", ".* /(consumers|contracts).*"),
             new Group("Messages", ".* /(messages|target-failures).*"),

@@ -9,10 +9,13 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import org.springframework.util.StringUtils;
 
 /**
  * Answers 413 if the body of an operator's request is larger than 256 KB. It runs before Spring Security, which reads
  * forms. A form of unknown length is read by the web server itself, up to the server's own limit.
+ *
+ * <p>A multipart body gets 415. No endpoint accepts one, but Spring MVC would ask the web server to parse it.
  */
 public final class BodyLimit extends HttpFilter {
 
@@ -25,6 +28,10 @@ public final class BodyLimit extends HttpFilter {
             throws IOException, ServletException {
         if (request.getContentLengthLong() > MAX_BYTES) {
             response.sendError(HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE);
+            return;
+        }
+        if (StringUtils.startsWithIgnoreCase(request.getContentType(), "multipart/")) {
+            response.sendError(HttpServletResponse.SC_UNSUPPORTED_MEDIA_TYPE);
             return;
         }
         var limited = new HttpServletRequestWrapper(request) {

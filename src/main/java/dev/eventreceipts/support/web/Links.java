@@ -23,7 +23,7 @@ public final class Links {
 
     /** The URL of everything about one event. */
     public static String toEvent(String source, String id) {
-        return to("/events?source=" + UriUtils.encode(source, StandardCharsets.UTF_8) + "&id="
+        return to("/event-history?source=" + UriUtils.encode(source, StandardCharsets.UTF_8) + "&id="
                 + UriUtils.encode(id, StandardCharsets.UTF_8));
     }
 }

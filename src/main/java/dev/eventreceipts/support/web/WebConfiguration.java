@@ -8,7 +8,6 @@ import java.util.List;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.format.FormatterRegistry;
-import org.springframework.http.HttpMethod;
 import org.springframework.http.MediaType;
 import org.springframework.http.converter.HttpMessageConverter;
 import org.springframework.validation.Validator;
@@ -30,12 +29,10 @@ class WebConfiguration implements WebMvcConfigurer {
     @Override
     public void addInterceptors(InterceptorRegistry registry) {
         registry.addInterceptor(new StrictParameterInterceptor());
-        // Only operators' requests are limited, not deliveries. GET /events is an operator's query, whereas POST
-        // /events is a delivery.
+        // Only operators' requests are limited, not deliveries.
         var limit = new ConcurrencyLimit(Runtime.getRuntime().maxMemory(), Duration.ofSeconds(10));
         // The login is exempt, so that an administrator who has not logged in yet does not wait behind viewers.
         registry.addInterceptor(limit).excludePathPatterns("/events", "/webhooks/**", "/error", "/console/login");
-        registry.addInterceptor(limit).addPathPatterns("/events").includeHttpMethods(HttpMethod.GET, HttpMethod.HEAD);
     }
 
     /**

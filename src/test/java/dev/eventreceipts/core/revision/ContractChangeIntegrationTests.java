@@ -135,7 +135,7 @@ class ContractChangeIntegrationTests {
     void eventKeepsTheNameThatWasSent() {
         Response response = deliver("\"2026-05-01\"", null);
 
-        assertThat(receiver.get("/events?source=" + Receiver.SOURCE + "&id=" + response.at("/event/id"))
+        assertThat(receiver.get("/event-history?source=" + Receiver.SOURCE + "&id=" + response.at("/event/id"))
                         .at("/events/0/data/schemaVersion"))
                 .isEqualTo("2026-05-01");
     }

@@ -155,7 +155,7 @@ class DeliveryIntegrationTests {
         void mediaTypeWithQualityZeroIsNotChosen() {
             String id = Receiver.newId();
             receiver.binary(id, Receiver.data(1, "paid"));
-            Response history = receiver.send(receiver.request("/events?source=" + Receiver.SOURCE + "&id=" + id)
+            Response history = receiver.send(receiver.request("/event-history?source=" + Receiver.SOURCE + "&id=" + id)
                     .header("Accept", "application/cloudevents+json;q=0")
                     .build());
             assertThat(history.at("/event/id")).isEqualTo(id);

@@ -200,7 +200,8 @@ class EventReplayIntegrationTests {
             assertThat(openRejections()).isEmpty();
             assertThat(filteredIds()).isEmpty();
             assertThat(receiptOf("a").path("outcome").asString()).isIn("pending", "retrying", "delivered");
-            assertThat(receiver.get("/events?id=a&source=" + source).text()).contains("\"attempt\":1");
+            assertThat(receiver.get("/event-history?id=a&source=" + source).text())
+                    .contains("\"attempt\":1");
         }
 
         @ParameterizedTest

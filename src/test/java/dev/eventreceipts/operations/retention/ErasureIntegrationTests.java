@@ -394,7 +394,7 @@ class ErasureIntegrationTests {
             String query = "?source=" + Receiver.SOURCE + "&id=" + id;
             for (String path : List.of(
                     receipt,
-                    "/events" + query,
+                    "/event-history" + query,
                     "/events.jsonl",
                     "/console" + receipt,
                     "/console/events",

@@ -184,10 +184,10 @@ class QueryIntegrationTests {
         @CsvSource(delimiter = '|', textBlock = """
                 /receipts?Source=x             | Unknown parameter; allowed are consumer, cursor, filtered, from, id, limit, outcome, producer, q, receivedFrom, receivedTo, schemaVersion, schemaVersionName, source, subject, to, type.
                 /rejections?size=5             | Unknown parameter; allowed are consumer, cursor, from, id, limit, producer, reason, resolution, schemaVersion, source, state, subject, to, type.
-                /events?source=x&id=x&limit=1  | Unknown parameter; allowed are id, source.
+                /event-history?source=x&id=x&limit=1 | Unknown parameter; allowed are id, source.
                 /events.jsonl?limit=1          | Unknown parameter; allowed are from, schemaVersion, source, to, type.
                 /consumers?id=x                | This endpoint has no parameters.
-                /events?source=x               | id is required.
+                /event-history?source=x        | id is required.
                 /receipts?schemaVersion=one    | schemaVersion must be an integer.
                 /receipts?outcome=rejected   | Events with the outcome rejected have no receipt. Use GET /rejections.
                 /receipts?outcome=lost         | outcome must be one of failed, uncertain, rejected, retrying, pending, dismissed, delivered, superseded, recorded, filtered, unhandled.
@@ -426,7 +426,7 @@ class QueryIntegrationTests {
         }
 
         private static String historyOf(String id) {
-            return "/events?source=%s&id=%s".formatted(Receiver.encode(Receiver.SOURCE), Receiver.encode(id));
+            return "/event-history?source=%s&id=%s".formatted(Receiver.encode(Receiver.SOURCE), Receiver.encode(id));
         }
 
         private Response asCloudEvent(String id) {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -109,6 +112,84 @@ class LoginIntegrationTests {
             assertThat(List.of(statusWith(cookie, stranger), statusWith(cookie, stranger)))
                     .containsOnly(401);
         }
+    }
+
+    @Test
+    void signInWithAPasswordIsLogged(CapturedOutput log) throws IOException {
+        browser.logIn(console, "bob");
+
+        assertThat(log).containsPattern("bob has signed in to the console from \\d");
+    }
+
+    @Test
+    void signInAtTheIdentityProviderIsLoggedInOneLine(CapturedOutput log) throws IOException {
+        signOn(console, "joan\nclarke", "support");
+
+        assertThat(log).contains("joan clarke has signed in to the console");
+    }
+
+    /** The values in Base64 are {@code /%zz}, {@code /?%zz}, {@code http://a:b} and a NUL. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Cookie: REDIRECT_URI=",
+                "Cookie: EVENT-RECEIPTS-SESSION=",
+                "Cookie: EVENT-RECEIPTS-CSRF=",
+                "Cookie: EVENT-RECEIPTS-LOGIN=a.b.",
+                "Authorization: Basic ",
+                "Authorization: Bearer ",
+                "X-XSRF-TOKEN: ",
+                "Accept: ",
+                "Accept: text/html;charset=",
+                "Accept-Language: ",
+                "Content-Type: ",
+                "Content-Type: text/plain;charset=",
+                "Origin: ",
+                "Sec-Fetch-Site: ",
+                "HX-Request: ",
+                "Range: bytes=",
+                "If-None-Match: ",
+                "If-Modified-Since: ",
+                "Forwarded: host=",
+                "X-Forwarded-For: ",
+                "X-Forwarded-Host: ",
+                "X-Forwarded-Proto: ",
+                "X-Forwarded-Proto: https\r\nX-Forwarded-Port: ",
+                "traceparent: ",
+                "baggage: "
+            })
+    void malformedHeaderBeforeALoginCausesNoErrorAndNoStackTrace(String header, CapturedOutput log) {
+        List<String> failed = new ArrayList<>();
+        for (String line : List.of(
+                "GET /console",
+                "GET /console/login",
+                "POST /console/login",
+                "GET /console/login/oidc",
+                "GET /console/login/oidc/callback?state=a&error=b",
+                "GET /console/assets/icon.svg",
+                "GET /receipts",
+                "GET /actuator/health/liveness",
+                "OPTIONS /events")) {
+            for (String value : List.of(
+                    "",
+                    "LyV6eg==",
+                    "Lz8leno=",
+                    "aHR0cDovL2E6Yg==",
+                    "AA==",
+                    "%zz{[",
+                    "*/*",
+                    "-9",
+                    "multipart/form-data")) {
+                int start = log.getAll().length();
+                int status = RawHttp.status(RawHttp.exchange(
+                        first.port(), line + " HTTP/1.1\r\nHost: localhost\r\n" + header + value + "\r\n\r\n"));
+                if (status >= 500 || log.getAll().substring(start).contains("\tat ")) {
+                    failed.add(line + " with " + header + value);
+                }
+            }
+        }
+
+        assertThat(failed).isEmpty();
     }
 
     @Test

@@ -260,7 +260,33 @@ class SecurityIntegrationTests {
             assertThat(ada.get(metric + "POST&tag=uri:/events").status()).isEqualTo(404);
         }
 
+        /** A proxy that publishes only the producers' paths passes all of these on. */
+        @ParameterizedTest
+        @CsvSource({"/events, 405", "/events/, 405", "/webhooks/, 404", "/%65vents, 400", "/webho%6Fks/github, 400"})
+        void producersPathsDoNotRevealWhetherAPasswordIsCorrect(String path, int status) {
+            assertThat(List.of(ada, stranger, stranger.as(basic("ada", "guess"))))
+                    .map(client -> client.withoutValidation().get(path).status())
+                    .containsOnly(status);
+        }
+
         // operators
+
+        @ParameterizedTest
+        @ValueSource(strings = {"/contracts/check", "/replays/preview", "/console/login"})
+        void multipartIsAnUnsupportedMediaType(String path) {
+            assertThat(post(ada, path, "--a--", "Content-Type", "Multipart/form-data; boundary=a")
+                            .status())
+                    .isEqualTo(415);
+        }
+
+        @Test
+        void addressThatReachesTheLimitIsLoggedOnce(CapturedOutput log) {
+            for (int i = 0; i < 15; i++) {
+                getAsEve("192.0.2.4", "guess-" + i);
+            }
+
+            assertThat(log).containsOnlyOnce("192.0.2.4 has reached the limit").doesNotContain("guess-");
+        }
 
         @ParameterizedTest
         @ValueSource(
@@ -268,6 +294,7 @@ class SecurityIntegrationTests {
                     "/",
                     "/receipts",
                     "/events",
+                    "/event-history",
                     "/events.jsonl",
                     "/rejections",
                     "/replays",
@@ -306,7 +333,7 @@ class SecurityIntegrationTests {
                             .post("/events/", headers, data)
                             .status())
                     .isEqualTo(201);
-            assertThat(stranger.get("/events/?source=a&id=b").status()).isEqualTo(401);
+            assertThat(stranger.get("/event-history/?source=a&id=b").status()).isEqualTo(401);
             assertThat(stranger.get("/receipts/").status()).isEqualTo(401);
             assertThat(stranger.get("/console/").status()).isEqualTo(302);
             assertThat(stranger.get("/console/login/").status()).isEqualTo(200);

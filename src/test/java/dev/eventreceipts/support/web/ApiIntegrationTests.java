@@ -200,7 +200,7 @@ class ApiIntegrationTests {
                 get("/api/rejections"),
                 get("/api/replays"),
                 get("/api/audit"),
-                get("/api/events?source=" + Receiver.SOURCE + "&id=" + id));
+                get("/api/event-history?source=" + Receiver.SOURCE + "&id=" + id));
 
         List<String> links = new ArrayList<>(
                 List.of(recorded.headers().get("Location"), replay.headers().get("Location")));
