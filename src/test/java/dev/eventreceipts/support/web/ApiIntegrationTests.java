@@ -219,7 +219,7 @@ class ApiIntegrationTests {
     /** All texts that are paths, except JSON Pointers to data and the {@code instance} of a problem. */
     private static Stream<String> links(JsonNode json) {
         return json.isString()
-                ? Stream.of(json.stringValue()).filter(text -> text.matches("/\\w+/\\w+[/?].*"))
+                ? Stream.of(json.stringValue()).filter(text -> text.matches("/\\w+/[\\w-]+[/?].*"))
                 : json.valueStream().flatMap(ApiIntegrationTests::links);
     }
 
