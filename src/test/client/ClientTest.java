@@ -108,7 +108,7 @@ class ClientTest {
 
     /** The other arguments are the headers of binary mode. */
     private DeliveryResult send(CloudEvent event) throws ApiException {
-        return new CloudEventsApi(client).receive(event, null, null, null, null, null);
+        return new CloudEventsApi(client).deliverEvent(event, null, null, null, null, null);
     }
 
     private Problem sendRejected(CloudEvent event, int status) throws IOException {

@@ -103,9 +103,9 @@ class ApplicationStartIntegrationTests {
             assertThat(stranger.get("/console/login").text()).contains(TRIAL);
             assertThat(log).contains(TRIAL, "Only the sample contract", ":" + program.port() + "/webhooks/github");
 
-            Response preview = stranger.as(generatedLogin(log))
-                    .post("/replays/preview", Map.of("Content-Type", "application/json"), "{\"rejections\": {}}");
-            assertThat(preview.status()).isEqualTo(200);
+            Response replay = stranger.as(generatedLogin(log))
+                    .post("/replays", Map.of("Content-Type", "application/json"), "{\"rejections\": {}}");
+            assertThat(replay.status()).isEqualTo(202);
         }
     }
 

@@ -340,7 +340,7 @@ class LargeDatabaseIntegrationTests {
 
         /** Adds up what the audit log says about the steps of a decision. */
         private int countDismissed(String reason) {
-            return receiver.get("/audit?action=outbox-dismiss&limit=200")
+            return receiver.get("/audit?action=dismiss-message&limit=200")
                     .body()
                     .path("items")
                     .valueStream()

@@ -68,7 +68,7 @@ class OperatorIntegrationTests {
         contracts.write("parcels", CONTRACT.formatted("parcels@1", "\"parcel.*\"") + "deliver-to: parcels");
         for (int i = 0; i < NAMES.size(); i++) {
             String name = NAMES.get(i);
-            String id = name.length() > 200 ? "ü".repeat(200) : name;
+            String id = name.length() > 200 ? "@".repeat(200) : name.replaceAll("[^a-z]", "_");
             contracts.write("named-" + i, CONTRACT.formatted(quote(id), quote(name)) + "deliver-to: parcels");
         }
         target = new WebServer(WebServer.answer(422));

@@ -1,6 +1,9 @@
 package dev.eventreceipts.core.cloudevent;
 
+import io.swagger.v3.oas.annotations.media.Schema;
+
 /** One header line of a request, exactly as received. */
+@Schema(name = "DeliveryHeader")
 public record Header(String name, String value) {
 
     /**

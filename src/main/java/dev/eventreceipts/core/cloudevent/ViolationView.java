@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.cloudevent;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.swagger.v3.oas.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param location a JSON Pointer into the body; absent if the location is unknown
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@Schema(name = "RuleViolation")
 public record ViolationView(
         String reason, String detail, @Nullable String location) {
 

@@ -8,6 +8,7 @@ import dev.eventreceipts.core.cloudevent.AvroData;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
+import io.swagger.v3.oas.annotations.media.Schema;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Objects;
@@ -65,6 +66,7 @@ public record AcceptedVersion(
      *     cents; absent if the unit is the same
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
+    @Schema(name = "FieldAdapter")
     public record Adapter(
             String field,
 
@@ -78,6 +80,7 @@ public record AcceptedVersion(
         private static final int MAX_DIGITS = 400;
 
         /** A value of this version, and the value of the field that it means. */
+        @Schema(name = "ValueMapping")
         public record Mapping(JsonNode from, JsonNode to) {
 
             public Mapping {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -35,6 +36,13 @@ public record ConsumerContract(
 
     /** Followed by a producer's name, this is the name of the target that {@code forward-to} declares. */
     public static final String FORWARD_PREFIX = "forward-";
+
+    /** The ids that can be a segment of a URL's path without encoding, as in {@code /consumers/billing@1/pause}. */
+    public static final Pattern ID = Pattern.compile("(?!\\.+$)[\\w@.-]{1,200}");
+
+    /** Explains {@link #ID} in an error message. */
+    public static final String ID_RULE =
+            "must consist of up to 200 ASCII letters, digits and the characters @ . _ - (not only dots), because it is part of URLs";
 
     /** @throws InvalidContractException if the contract contradicts itself */
     public ConsumerContract {

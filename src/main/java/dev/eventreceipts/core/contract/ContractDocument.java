@@ -46,6 +46,7 @@ record ContractDocument(
      */
     ConsumerContract toContract() {
         ContractChecks.name("/id", id);
+        ContractChecks.require(ConsumerContract.ID.matcher(id).matches(), "/id", ConsumerContract.ID_RULE);
         var part = new ContractPart(types, when, listVersions(), reads, null, false);
         return new ConsumerContract(
                 id, from, Objects.requireNonNullElse(resultVersion, 1), order, deliverTo, List.of(part));

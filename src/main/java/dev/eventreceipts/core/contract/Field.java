@@ -3,6 +3,7 @@ package dev.eventreceipts.core.contract;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.eventreceipts.core.contract.AcceptedVersion.Adapter;
+import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -25,6 +26,7 @@ import tools.jackson.databind.ser.std.ToStringSerializer;
  * @param description documents the field
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@Schema(name = "ContractField")
 public record Field(
         @JsonProperty("field") String name,
         Type type,

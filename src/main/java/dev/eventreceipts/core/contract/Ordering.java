@@ -6,6 +6,7 @@ import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.Binding.Found;
+import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,6 +21,7 @@ import tools.jackson.databind.JsonNode;
  * @param by an integer field by which events are sorted instead of by their time; absent if there is none
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
+@Schema(name = "EventOrdering")
 public record Ordering(
         String key, EventOrder mode, @Nullable String by) {
 

@@ -28,8 +28,11 @@ import org.jspecify.annotations.Nullable;
 @Schema(name = "Rejection")
 public record RejectionView(
         UUID id,
-        String outcome,
+        @Schema(allowableValues = {"rejected", "unhandled"}) String outcome,
+
+        @Schema(allowableValues = {"rejected", "contract-update-required"})
         String state,
+
         String reason,
         @Nullable String consumer,
         EventSummary event,

@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.revision;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param source where the contract is declared
  * @param undeclaredSince since when no running instance declares the consumer; absent while one does
  */
+@Schema(name = "ContractRevision")
 public record Revision(
         String consumer,
         long number,
@@ -35,6 +37,7 @@ public record Revision(
      * @param origin a file, or a class and method
      * @param host the host of the instance that has declared it
      */
+    @Schema(name = "RevisionSource")
     public record Source(
             String declaration,
             String origin,

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Violation;
+import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +68,7 @@ public record CompatibilityReport(
      * @param then what the candidate would read; absent if it rejects the event
      * @param violations why the candidate rejects the event
      */
+    @Schema(name = "CheckedEventSample")
     public record Sample(
             EventSummary event,
             String href,
@@ -87,6 +89,7 @@ public record CompatibilityReport(
 
     /** A group of events: their count, the candidate's reasons for rejecting them, and up to ten examples. */
     @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
+    @Schema(name = "CheckedEvents")
     public static final class Events {
 
         private static final int MAX_SAMPLES = 10;

@@ -12,6 +12,7 @@ import dev.eventreceipts.support.web.OffsetPaging;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
+import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -61,6 +62,7 @@ public class IncidentService {
      *
      * @param rejections up to ten groups, the largest first; empty if the incident is not about rejections
      */
+    @Schema(name = "IncidentDetails")
     public record Item(@JsonUnwrapped Incident incident, List<Group> rejections) {}
 
     /**

@@ -18,6 +18,7 @@ import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.web.OffsetPaging;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.ProblemType;
+import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -84,6 +85,7 @@ public class RejectionGroupService implements IncidentDetector {
      * @param producer absent if no producers are configured
      * @param count the number of rejected inputs, not counting duplicates
      */
+    @Schema(name = "RejectionGroup")
     public record Group(
             String title,
             String fixedBy,
@@ -129,6 +131,7 @@ public class RejectionGroupService implements IncidentDetector {
     public record Totals(long events, boolean exact, List<Unhandled> unhandled) {}
 
     /** How many unhandled event types a provider has sent, and how many of their events are stored. */
+    @Schema(name = "UnhandledEventCounts")
     public record Unhandled(String producer, long types, long events) {}
 
     @Override

@@ -78,7 +78,7 @@ class ReplayController {
     @ApiResponse(responseCode = "200", ref = "Acknowledged")
     @ApiResponse(responseCode = "201", ref = "Recorded")
     @PostMapping("/rejections/{id}/record-as-new")
-    ResponseEntity<Object> recordAsNew(@PathVariable UUID id, @RequestBody ActionRequest request) {
+    ResponseEntity<Object> recordRejectionAsNew(@PathVariable UUID id, @RequestBody ActionRequest request) {
         return DeliveryResponseFactory.respond(replayer.recordAsNew(id, operator(request), requireReason(request)))
                 .toEntity();
     }

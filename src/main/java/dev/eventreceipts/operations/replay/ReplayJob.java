@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.core.cloudevent.DeliveryState;
 import dev.eventreceipts.support.job.Job;
 import dev.eventreceipts.support.web.Links;
+import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Set;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     reason for a rejection
  * @param rate the maximum number of inputs per second
  */
+@Schema(name = "Replay")
 public record ReplayJob(
         UUID id,
         Job.State state,

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param operator who started the erasure; {@code application} if the application's own code did
  * @param reason the reason that was given, with {@code [erased]} in place of the value that was searched for
  */
+@Schema(name = "Erasure")
 public record ErasureView(
         UUID id,
         Job.State state,
@@ -38,6 +39,7 @@ public record ErasureView(
      * @param quotes other occurrences of the string that are redacted: in targets' responses to other events, in
      *     reasons in the audit log, and in jobs
      */
+    @Schema(name = "ErasureCounts")
     public record Counts(long events, long undeliveredMessages, long rejections, long openRejections, long quotes) {}
 
     /**

@@ -12,6 +12,7 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.core.traffic.Traffic.Row;
+import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -60,6 +61,7 @@ public class EventTypeService {
      * @param events how many were accepted
      * @param rejected how many were rejected, even if a replay has accepted them since
      */
+    @Schema(name = "EventSender")
     public record Sender(
             @Nullable String producer,
             String source,
@@ -84,27 +86,38 @@ public class EventTypeService {
     /**
      * Lists the event types with their senders and consumers.
      *
-     * @param type null for all accepted types. Senders of rejected events are listed only for a single type
+     * @param type null for all types that were accepted, or were rejected although a consumer subscribes to them
      */
     public List<EventType> find(@Nullable String type) {
-        return find(null, type);
+        Map<String, List<SourceCount>> rejected = rejections.countBySource().stream()
+                .filter(group -> type == null || group.type().equals(type))
+                .collect(groupingBy(SourceCount::type));
+        Map<String, List<Row>> types = rowsByType(null, type);
+        rejected.keySet().stream()
+                .filter(name ->
+                        type != null || !consumers(name, contract -> true).isEmpty())
+                .forEach(name -> types.putIfAbsent(name, List.of()));
+        return toTypes(types, rejected);
     }
 
-    /** @param producer null for the types of all producers */
+    /**
+     * Lists the accepted types, without counting rejections.
+     *
+     * @param producer null for the types of all producers
+     */
     public List<EventType> findOfProducer(@Nullable String producer) {
-        return find(producer, null);
+        return toTypes(rowsByType(producer, null), Map.of());
     }
 
-    private List<EventType> find(@Nullable String producer, @Nullable String type) {
-        Map<String, List<Row>> types = rows(producer, type).stream()
+    private Map<String, List<Row>> rowsByType(@Nullable String producer, @Nullable String type) {
+        return rows(producer, type).stream()
                 .collect(groupingBy(row -> row.kind().type(), TreeMap::new, toList()));
-        List<Sender> rejected = type == null ? List.of() : findRejected(type);
-        if (type != null && !rejected.isEmpty()) {
-            types.putIfAbsent(type, List.of());
-        }
-        return types.entrySet().stream()
-                .map(each ->
-                        toType(each.getKey(), each.getValue(), each.getKey().equals(type) ? rejected : List.of()))
+    }
+
+    private List<EventType> toTypes(Map<String, List<Row>> accepted, Map<String, List<SourceCount>> rejected) {
+        return accepted.entrySet().stream()
+                .map(each -> toType(
+                        each.getKey(), each.getValue(), toSenders(rejected.getOrDefault(each.getKey(), List.of()))))
                 .toList();
     }
 
@@ -126,20 +139,18 @@ public class EventTypeService {
      * Finds the senders of the rejected events of a type. Several consumers may reject the same events, so each sender
      * gets the highest count of any consumer, not the sum.
      */
-    private List<Sender> findRejected(String type) {
+    private static List<Sender> toSenders(List<SourceCount> rejected) {
         Map<Object, Sender> byConsumer = new LinkedHashMap<>();
-        for (SourceCount group : rejections.countBySource()) {
-            if (group.type().equals(type)) {
-                var sender = new Sender(
-                        group.producer(),
-                        group.source(),
-                        group.schemaVersion(),
-                        0,
-                        group.count(),
-                        group.firstSeenAt(),
-                        group.lastSeenAt());
-                byConsumer.merge(Arrays.asList(sender.key(), group.consumer()), sender, Sender::plus);
-            }
+        for (SourceCount group : rejected) {
+            var sender = new Sender(
+                    group.producer(),
+                    group.source(),
+                    group.schemaVersion(),
+                    0,
+                    group.count(),
+                    group.firstSeenAt(),
+                    group.lastSeenAt());
+            byConsumer.merge(Arrays.asList(sender.key(), group.consumer()), sender, Sender::plus);
         }
         Set<Object> seen = new HashSet<>();
         return byConsumer.values().stream()

@@ -95,7 +95,7 @@ class QueryController {
      * application/cloudevents+json}, the event as it was first recorded.
      */
     @GetMapping("/event-history")
-    EventHistory getEvent(@RequestParam String source, @RequestParam String id) {
+    EventHistory getEventHistory(@RequestParam String source, @RequestParam String id) {
         EventHistoryService.History history = histories.find(source, id);
         return new EventHistory(
                 history.event(),
@@ -159,10 +159,17 @@ class QueryController {
         }
     }
 
-    /** Rejections, newest first. */
+    /**
+     * Rejections, newest first.
+     *
+     * @param q an event's id, its subject, or a whole value in the payload
+     */
     @GetMapping("/rejections")
-    Page<RejectionView> listRejections(RejectionFilter filter, Paging paging) {
-        return rejectionSearch.find(filter, paging).map(Rejection::view);
+    Page<RejectionView> listRejections(
+            @RequestParam(required = false) @Nullable String q, RejectionFilter filter, Paging paging) {
+        return rejectionSearch
+                .find(filter, q == null ? null : new SearchTerm(q), paging)
+                .map(Rejection::view);
     }
 
     /** A rejection with its input as received. */
@@ -177,10 +184,10 @@ class QueryController {
     /**
      * Event types: who sends each in which schema version, and which consumers subscribe to it.
      *
-     * @param type lists only this type, and also the senders whose events were rejected
+     * @param type lists only this type, even if it was never accepted and no consumer subscribes to it
      */
     @GetMapping("/types")
-    Page<EventTypeService.EventType> listTypes(@RequestParam(required = false) @Nullable String type) {
+    Page<EventTypeService.EventType> listEventTypes(@RequestParam(required = false) @Nullable String type) {
         return new Page<>(types.find(type), null);
     }
 
@@ -208,12 +215,13 @@ class QueryController {
 
     /** Who sends what to a consumer, by source and schema version. */
     @GetMapping("/consumers/{id}/usage")
-    Page<UsageService.Usage> listUsage(
+    Page<UsageService.Usage> listConsumerUsage(
             @PathVariable String id, @RequestParam(required = false) @Nullable String source) {
         return new Page<>(usages.find(findContract(id), source), null);
     }
 
     /** @param problem why the contract files on disk are not active; absent if they are */
+    @Schema(name = "ActiveContracts")
     record Consumers(
             @JsonUnwrapped Page<ConsumerView> page,
             @Nullable String problem) {}

@@ -6,6 +6,7 @@ import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.support.web.Conditions;
+import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.persistence.criteria.Expression;
 import jakarta.persistence.criteria.Path;
 import java.time.Instant;
@@ -33,7 +34,22 @@ import tools.jackson.databind.node.StringNode;
  */
 public record ReceiptFilter(
         @Nullable String q,
-        @Nullable String outcome,
+
+        @Schema(
+                allowableValues = {
+                    "pending",
+                    "retrying",
+                    "failed",
+                    "uncertain",
+                    "delivered",
+                    "dismissed",
+                    "superseded",
+                    "recorded",
+                    "filtered"
+                })
+        @Nullable
+        String outcome,
+
         @Nullable String consumer,
         @Nullable String producer,
         @Nullable String source,

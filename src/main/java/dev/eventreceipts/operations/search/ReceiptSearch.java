@@ -10,6 +10,7 @@ import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.outbound.outbox.MessageRepository;
 import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.Paging;
@@ -44,18 +45,21 @@ public class ReceiptSearch {
     private final Traffic traffic;
     private final Ledger ledger;
     private final MessageRepository messages;
+    private final Database database;
 
     ReceiptSearch(
             ReceiptRepository receipts,
             ReceiptQueries queries,
             Traffic traffic,
             Ledger ledger,
-            MessageRepository messages) {
+            MessageRepository messages,
+            Database database) {
         this.receipts = receipts;
         this.queries = queries;
         this.traffic = traffic;
         this.ledger = ledger;
         this.messages = messages;
+        this.database = database;
     }
 
     /**
@@ -119,8 +123,8 @@ public class ReceiptSearch {
             return Optional.empty();
         }
         Limit limit = Limit.of(Slice.MAX_SORTED_IN_MEMORY);
-        return Slice.amongFew(
-                MessageState.having(List.of(outcome)), state -> messages.findReceiptPositions(state, limit));
+        return database.inSnapshot(() -> Slice.amongFew(
+                MessageState.having(List.of(outcome)), state -> messages.findReceiptPositions(state, limit)));
     }
 
     /** Finds the keys of the events to search, if an id or a subject narrows the search to a few; otherwise empty. */

@@ -6,6 +6,7 @@ import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.ProblemType;
+import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -25,8 +26,12 @@ import org.springframework.data.jpa.domain.Specification;
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RejectionFilter(
-        @Nullable String state,
-        @Nullable String resolution,
+        @Schema(allowableValues = {"rejected", "contract-update-required"}) @Nullable
+        String state,
+
+        @Schema(allowableValues = {"open", "resolved", "dismissed"}) @Nullable
+        String resolution,
+
         @Nullable String reason,
         @Nullable String consumer,
         @Nullable String producer,

@@ -36,8 +36,9 @@ public class RejectionSearch {
      * Finds a page of rejections, newest first. Only a limited number of rows may be examined, so even a short or empty
      * page may have a next page.
      */
-    public Page<Rejection> find(RejectionFilter filter, Paging paging) {
-        return (filter.hasOnlyTimes() ? search(filter) : searchInSlices(filter, null, null)).read(paging);
+    Page<Rejection> find(RejectionFilter filter, @Nullable SearchTerm term, Paging paging) {
+        return (term == null && filter.hasOnlyTimes() ? search(filter) : searchInSlices(filter, null, term))
+                .read(paging);
     }
 
     /**

@@ -6,6 +6,7 @@ import dev.eventreceipts.core.rejection.RejectionQueries;
 import dev.eventreceipts.core.rejection.RejectionQueries.SourceCount;
 import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
+import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
@@ -41,6 +42,7 @@ public class UsageService {
      * @param schemaVersion the schema version that the events name; absent if they name none
      * @param reason why they were rejected; absent if they were recorded
      */
+    @Schema(name = "ConsumerUsage")
     public record Usage(
             String source,
             @Nullable String schemaVersion,

@@ -20,7 +20,6 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +30,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Turns a listener's annotation and record into a contract. */
 final class ListenerContractFactory {
-
-    private static final Pattern LISTENER_ID = Pattern.compile("[\\w@.-]{1,200}");
 
     private static final Logger log = LoggerFactory.getLogger(ListenerContractFactory.class);
 
@@ -50,9 +47,7 @@ final class ListenerContractFactory {
             List<Class<?>> stripeTypes,
             ProducerRegistry configured,
             Host host) {
-        Assert.isTrue(
-                LISTENER_ID.matcher(annotation.id()).matches(),
-                "its id must consist of letters, digits and the characters @ . _ -");
+        Assert.isTrue(ConsumerContract.ID.matcher(annotation.id()).matches(), "its id " + ConsumerContract.ID_RULE);
         List<Producer> producers = findProducers(annotation, configured);
         JacksonBinding binding = payloadType == null
                 ? null

@@ -3,6 +3,7 @@ package dev.eventreceipts.outbound.outbox;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.support.web.CappedCount;
+import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param missingTarget absent if the cause is the result of an attempt
  * @param postponed whether the consumer has asked to get these messages later, so that they wait and have not failed
  */
+@Schema(name = "FailureCause")
 public record Cause(
         String target,
         String consumer,

@@ -294,7 +294,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
                 probeAfterCommit(targets);
             }
             List<String> paths = changed.stream().map(id -> "/messages/" + id).toList();
-            String action = "outbox-" + command.decision.verb();
+            String action = command.decision.verb() + "-message";
             String state = command.decision.state.toOutcome(false).toString();
             if (paths.size() == 1) {
                 audit.add(command.operator, action, paths.get(0), command.reason, state);

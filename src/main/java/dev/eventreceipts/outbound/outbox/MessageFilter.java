@@ -4,6 +4,7 @@ import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.outbound.outbox.DecisionService.Decision;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
+import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -20,7 +21,12 @@ import org.jspecify.annotations.Nullable;
  * @param from the earliest {@code changedAt}; {@code to} is exclusive
  */
 public record MessageFilter(
-        @Nullable String outcome,
+        @Schema(
+                allowableValues = {"pending", "retrying", "failed", "uncertain", "delivered", "dismissed", "superseded"
+                })
+        @Nullable
+        String outcome,
+
         @Nullable String target,
         @Nullable String result,
         @Nullable String consumer,

@@ -3,10 +3,13 @@ package dev.eventreceipts.outbound.outbox;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.traffic.Traffic;
+import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.Paging;
+import dev.eventreceipts.support.web.Position;
 import dev.eventreceipts.support.web.Search;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -26,21 +29,25 @@ public class MessageSearch {
     private final MessageRouter routes;
     private final Ledger ledger;
     private final Traffic traffic;
+    private final Database database;
 
-    MessageSearch(MessageRepository messages, MessageRouter routes, Ledger ledger, Traffic traffic) {
+    MessageSearch(MessageRepository messages, MessageRouter routes, Ledger ledger, Traffic traffic, Database database) {
         this.messages = messages;
         this.routes = routes;
         this.ledger = ledger;
         this.traffic = traffic;
+        this.database = database;
     }
 
     /**
-     * A page of the messages that match, the latest change first.
+     * A page of the messages that match, the latest change first. Each state has its own query, so the page is read
+     * from one snapshot, in which no message changes its state.
      *
      * @param fetch the associations to load with the messages
      */
     public Page<OutboxMessage> find(MessageFilter filter, Paging paging, String... fetch) {
-        return search(filter, filter.outcomes()).fetching(fetch).read(paging);
+        return database.inSnapshot(
+                () -> search(filter, filter.outcomes()).fetching(fetch).read(paging));
     }
 
     Search<OutboxMessage> search(MessageFilter filter, List<EventOutcome> outcomes) {
@@ -59,8 +66,12 @@ public class MessageSearch {
         if (ids != null) {
             return search.among(ids);
         }
-        return search.inSlicesOf(findRanges(filter, states));
+        return search.inSlicesOf(
+                findRanges(filter, states), Match.class, match -> new Position(match.changedAt(), match.id()));
     }
+
+    /** The two attributes that determine a message's position in the listing. */
+    record Match(UUID id, Instant changedAt) {}
 
     private static Specification<OutboxMessage> separatePendingFromRetrying(List<EventOutcome> outcomes) {
         boolean wantsRetrying = outcomes.contains(EventOutcome.RETRYING);

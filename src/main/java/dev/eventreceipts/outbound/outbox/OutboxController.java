@@ -98,7 +98,7 @@ class OutboxController {
 
     @GetMapping("/target-failures")
     @Operation(summary = "Targets whose messages are retrying, failed or uncertain, or cannot be sent")
-    Page<TargetFailures> listFailures() {
+    Page<TargetFailures> listTargetFailures() {
         return new Page<>(reports.findFailuresOf(reports.findAll()), null);
     }
 
@@ -150,6 +150,7 @@ class OutboxController {
      * @param changed how many messages the request itself has changed
      * @param withoutData how many it could not resend, because retention or an erasure has removed their data
      */
+    @Schema(name = "BulkDecisionResult")
     record Changed(long changed, long withoutData) {}
 
     @Retention(RetentionPolicy.RUNTIME)

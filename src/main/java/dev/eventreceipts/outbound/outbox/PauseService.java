@@ -8,6 +8,7 @@ import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
+import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,7 @@ public class PauseService implements SmartInitializingSingleton {
     private final AuditLog audit;
 
     /** Who has paused a consumer, when, and why. */
+    @Schema(name = "ConsumerPause")
     public record Pause(
             @JsonIgnore String consumer,
             String operator,

@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariConfigMXBean;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.eventreceipts.support.host.Host;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -61,7 +62,12 @@ public class Database implements AutoCloseable {
     private final SqlWriter deliveries;
     private final SqlWriter shared;
 
-    Database(DatabaseProperties settings, DataSource dataSource, Host host, TransactionTemplate transactions)
+    Database(
+            DatabaseProperties settings,
+            DataSource dataSource,
+            Host host,
+            TransactionTemplate transactions,
+            MeterRegistry metrics)
             throws MetaDataAccessException {
         String product = JdbcUtils.extractDatabaseMetaData(dataSource, DatabaseMetaData::getDatabaseProductName);
         Assert.state(
@@ -83,7 +89,7 @@ public class Database implements AutoCloseable {
         var manager = (JpaTransactionManager) Objects.requireNonNull(transactions.getTransactionManager());
         manager.setJpaDialect(new TransactionSettings(dialect));
 
-        this.deliveryPool = createDeliveryPool(dataSource, dialect);
+        this.deliveryPool = createDeliveryPool(dataSource, dialect, metrics);
         this.deliveries = new SqlWriter(dialect, deliveryPool, MAX_IDLE_TIME_OF_DELIVERY);
         deliveries.jdbc().setQueryTimeout(DELIVERY_STATEMENT_TIMEOUT_SECONDS);
     }
@@ -106,6 +112,17 @@ public class Database implements AutoCloseable {
             joinAsWriter();
             work.run();
         });
+    }
+
+    /**
+     * Runs queries that all see the database as it was at the first of them, so that they cannot miss a row that moves
+     * from one query's range to another's. Within the caller's transaction, that transaction's isolation applies.
+     */
+    public <T> T inSnapshot(Supplier<T> queries) {
+        var readOnly = new TransactionTemplate(Objects.requireNonNull(transactions.getTransactionManager()));
+        readOnly.setReadOnly(true);
+        return readOnly.execute(
+                status -> status.isNewTransaction() ? dialect.inSnapshot(shared.jdbc(), queries) : queries.get());
     }
 
     /** Makes the rest of a transaction that the application has begun work like {@link #inWriteTransaction}. */
@@ -172,7 +189,7 @@ public class Database implements AutoCloseable {
      * Creates the connection pool for deliveries. It inherits all settings of the application's pool, except for the
      * size and the timeouts.
      */
-    private static HikariDataSource createDeliveryPool(DataSource dataSource, Dialect dialect) {
+    private static HikariDataSource createDeliveryPool(DataSource dataSource, Dialect dialect, MeterRegistry metrics) {
         HikariDataSource original = findPool(dataSource);
         HikariConfig config = new HikariConfig();
         if (original == null) {
@@ -192,6 +209,9 @@ public class Database implements AutoCloseable {
         }
         ReconnectingDataSource.install(config);
         config.setPoolName("event-receipts");
+        if (config.getMetricRegistry() == null && config.getMetricsTrackerFactory() == null) {
+            config.setMetricRegistry(metrics); // Spring Boot measures only the pools that are beans.
+        }
         config.setConnectionTimeout(2_000);
         config.setValidationTimeout(1_000);
         config.setAutoCommit(true);

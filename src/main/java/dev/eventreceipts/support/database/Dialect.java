@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -53,6 +54,9 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
      * a filter or a period matches few rows, and then reads a whole backlog for every few rows that it returns.
      */
     void useCustomPlans(JdbcTemplate jdbc);
+
+    /** Runs queries on one snapshot, in the current transaction. That transaction must not have run a query yet. */
+    <T> T inSnapshot(JdbcTemplate jdbc, Supplier<T> queries);
 
     /**
      * Prepares the current transaction for writing.

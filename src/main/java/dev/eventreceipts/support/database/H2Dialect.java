@@ -1,6 +1,7 @@
 package dev.eventreceipts.support.database;
 
 import dev.eventreceipts.support.host.InvalidSetupException;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -93,6 +95,20 @@ final class H2Dialect implements Dialect {
     /** Does nothing, because H2 has no such setting. */
     @Override
     public void useCustomPlans(JdbcTemplate jdbc) {}
+
+    /** H2 sets the isolation level only for a whole session, so the previous level is restored. */
+    @Override
+    public <T> T inSnapshot(JdbcTemplate jdbc, Supplier<T> queries) {
+        return jdbc.execute((Connection connection) -> {
+            int previous = connection.getTransactionIsolation();
+            connection.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+            try {
+                return queries.get();
+            } finally {
+                connection.setTransactionIsolation(previous);
+            }
+        });
+    }
 
     /** Waits until nobody else writes, and makes all others wait until this transaction ends. */
     @Override

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -150,6 +151,12 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     @Override
     public void useCustomPlans(JdbcTemplate jdbc) {
         jdbc.execute("set local plan_cache_mode = force_custom_plan");
+    }
+
+    @Override
+    public <T> T inSnapshot(JdbcTemplate jdbc, Supplier<T> queries) {
+        jdbc.execute("set transaction isolation level repeatable read");
+        return queries.get();
     }
 
     /**

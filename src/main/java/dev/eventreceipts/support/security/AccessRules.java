@@ -14,7 +14,7 @@ public final class AccessRules {
     private static final Pattern MONITORING = Pattern.compile("/actuator/(health|metrics|prometheus)(/.*)?");
 
     /** The paths at which a POST only checks or previews something. It changes nothing, so a viewer may send it. */
-    private static final Pattern CHECKS = Pattern.compile("/contracts/check|/console/[a-z]+/preview");
+    private static final Pattern CHECKS = Pattern.compile("/contracts/check|(/console)?/[a-z]+/preview");
 
     private AccessRules() {}
 

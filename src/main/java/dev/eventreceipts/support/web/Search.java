@@ -121,12 +121,21 @@ public final class Search<T> {
      * Like {@link #inSlices}, for rows that lie in several ranges of an index, each of which is sorted by time. The
      * next rows of each range are read separately and merged in memory, because a single query would read all the
      * ranges completely to sort them.
+     *
+     * @param projection a record of a row's time and id. Entities would stay in memory until the transaction ends
      */
-    public Search<T> inSlicesOf(List<Specification<T>> ranges) {
+    public <P> Search<T> inSlicesOf(
+            List<Specification<T>> ranges, Class<P> projection, Function<P, Position> toPosition) {
         return inSlices((start, order) -> {
             List<Position> candidates = ranges.stream()
-                    .flatMap(range -> load(range.and(isAfter(start)), Slice.CANDIDATES, List.of()).stream())
-                    .map(positionOf)
+                    .<List<P>>map(range -> table.findBy(
+                            range.and(isAfter(start)),
+                            query -> query.as(projection)
+                                    .sortBy(sort())
+                                    .limit(Slice.CANDIDATES)
+                                    .all()))
+                    .flatMap(List::stream)
+                    .map(toPosition)
                     .toList();
             return Slice.fromCandidates(candidates, start, order);
         });
@@ -229,11 +238,14 @@ public final class Search<T> {
                 .toList();
     }
 
+    private Sort sort() {
+        return timeAttribute == null ? Sort.by(direction, "id") : Sort.by(direction, timeAttribute, "id");
+    }
+
     private List<T> load(Specification<T> condition, int limit, List<String> fetched) {
-        Sort sort = timeAttribute == null ? Sort.by(direction, "id") : Sort.by(direction, timeAttribute, "id");
         return table.findBy(
                 condition,
-                query -> query.sortBy(sort).limit(limit).project(fetched).all());
+                query -> query.sortBy(sort()).limit(limit).project(fetched).all());
     }
 
     /** Matches the rows of a slice that meet a condition. */

@@ -3,7 +3,7 @@
 paths:
   /events:
     post:
-      operationId: receive
+      operationId: deliverEvent
       summary: Delivers an event, or a batch of events
       description: >-
         Send the event as JSON (structured mode), several events as a JSON array (batched mode), or the data as the body
@@ -22,9 +22,11 @@ paths:
             schema: { $ref: "#/components/schemas/CloudEvent" }
           application/cloudevents-batch+json:
             schema: { type: array, items: { $ref: "#/components/schemas/CloudEvent" } }
-          application/json:
-            schema: { description: the data of an event in binary mode }
-            example: { schemaVersion: 1, orderId: order-104, status: paid }
+          application/octet-stream: # With "any JSON" here, a generated client would accept any object as an event.
+            schema:
+              type: string
+              format: binary
+              description: The data of an event in binary mode. Set Content-Type to its media type, such as application/json.
       responses:
         "200": { $ref: "#/components/responses/Acknowledged" }
         "201": { $ref: "#/components/responses/Recorded" }
@@ -40,7 +42,7 @@ paths:
         "429": { $ref: "#/components/responses/Problem", description: The rate limit is exceeded }
         "503": { $ref: "#/components/responses/Problem", description: The database is unavailable or overloaded }
     options:
-      operationId: validate
+      operationId: checkDeliveryPermission
       summary: Tells a sender whether it may deliver
       description: Answers the validation handshake of CloudEvents webhooks.
       security: []
@@ -56,7 +58,7 @@ paths:
     parameters:
       - { in: path, name: producer, required: true, schema: { type: string } }
     post:
-      operationId: receiveWebhook
+      operationId: deliverWebhook
       summary: Receives a webhook of a provider, or answers its verification request
       security: [{ producer: [] }, {}]
       requestBody: { $ref: "#/components/requestBodies/Webhook" }
@@ -73,7 +75,7 @@ paths:
       - { in: path, name: producer, required: true, schema: { type: string } }
       - { in: path, name: tenant, required: true, schema: { type: string } }
     post:
-      operationId: receiveTenantWebhook
+      operationId: deliverTenantWebhook
       summary: Receives a webhook of a tenant's provider, or answers its verification request
       security: [{ producer: [] }, {}]
       requestBody: { $ref: "#/components/requestBodies/Webhook" }
@@ -161,7 +163,7 @@ components:
         effect: { type: boolean, description: whether at least one consumer has recorded the event for the first time }
         event: { $ref: "#/components/schemas/EventSummary" }
         receipts: { type: array, items: { $ref: "#/components/schemas/Receipt" } }
-        violations: { type: array, items: { $ref: "#/components/schemas/ViolationView" } }
+        violations: { type: array, items: { $ref: "#/components/schemas/RuleViolation" } }
         rejection: { type: string, description: the link to the stored rejection }
         items:
           type: array
@@ -194,7 +196,7 @@ components:
         effect: { type: boolean, description: whether at least one consumer has recorded the event for the first time }
         event: { $ref: "#/components/schemas/EventSummary" }
         receipts: { type: array, items: { $ref: "#/components/schemas/Receipt" } }
-        violations: { type: array, items: { $ref: "#/components/schemas/ViolationView" } }
+        violations: { type: array, items: { $ref: "#/components/schemas/RuleViolation" } }
         rejection: { type: string, description: the link to the stored rejection }
         items:
           type: array

@@ -188,11 +188,18 @@ class ContractYamlTests {
         assertThat(contract.parts().get(0).reads().get(0).defaultValue()).isNull();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a/b", "a\\b", "a;b", "a b", "a?b", "a#b", "100%", ".", ".."})
+    void idThatCannotBeAPathSegmentIsRejected(String id) {
+        assertThatThrownBy(() -> read("{ id: '%s', types: [a] }".formatted(id)))
+                .hasMessageContaining("id must consist of up to 200");
+    }
+
     @Test
     void writtenContractReadsAsTheSameContract() {
         ConsumerContract contract = read("""
-                id: "a/b; c: #1 'ö' \\\\ مرحبا"
-                types: ["*", "true", "- x", "1"]
+                id: "@1"
+                types: ["a/b; c: #1 'ö' \\\\ مرحبا", "*", "true", "- x", "1"]
                 result-version: 7
                 accepts:
                   - { version: 1, dataschema: "https://example.test/1#a", name: "2026-05-01" }

@@ -107,6 +107,13 @@ class DatabaseIntegrationTests {
     }
 
     @Test
+    void poolOfDeliveriesHasMetrics() {
+        assertThat(receiver.get("/actuator/metrics/hikaricp.connections.pending?tag=pool:event-receipts")
+                        .status())
+                .isEqualTo(200);
+    }
+
+    @Test
     void anyNumberOfProbesUsesFewConnections() throws InterruptedException {
         double before = connectionUses();
 

@@ -75,6 +75,29 @@ class QueryIntegrationTests {
         }
 
         @Test
+        void listOfTypesCountsRejectionsAsTheSingleTypeDoes() {
+            record("order-1");
+            receiver.binary(Receiver.newId(), Receiver.data(99, "paid"));
+
+            JsonNode single =
+                    receiver.get("/types?type=" + Receiver.TYPE).body().at("/items/0");
+
+            assertThat(single.findValues("rejected")).anyMatch(count -> count.longValue() > 0);
+            assertThat(receiver.get("/types").body().path("items")).contains(single);
+        }
+
+        @Test
+        void rejectionIsFoundByAValueInItsPayload() {
+            String id = Receiver.newId();
+            String value = Receiver.newId();
+            receiver.binary(id, Receiver.data(3, value));
+            receiver.binary(Receiver.newId(), Receiver.data(3, value + "-other"));
+
+            assertThat(texts(receiver.get("/rejections?q=" + value).body().path("items"), "/event/id"))
+                    .containsOnly(id);
+        }
+
+        @Test
         void rejectionStaysOnItsPageWhenItIsSeenAgain() {
             String id = Receiver.newId();
             List<String> rejected = new ArrayList<>();
@@ -183,7 +206,7 @@ class QueryIntegrationTests {
         @ParameterizedTest
         @CsvSource(delimiter = '|', textBlock = """
                 /receipts?Source=x             | Unknown parameter; allowed are consumer, cursor, filtered, from, id, limit, outcome, producer, q, receivedFrom, receivedTo, schemaVersion, schemaVersionName, source, subject, to, type.
-                /rejections?size=5             | Unknown parameter; allowed are consumer, cursor, from, id, limit, producer, reason, resolution, schemaVersion, source, state, subject, to, type.
+                /rejections?size=5             | Unknown parameter; allowed are consumer, cursor, from, id, limit, producer, q, reason, resolution, schemaVersion, source, state, subject, to, type.
                 /event-history?source=x&id=x&limit=1 | Unknown parameter; allowed are id, source.
                 /events.jsonl?limit=1          | Unknown parameter; allowed are from, schemaVersion, source, to, type.
                 /consumers?id=x                | This endpoint has no parameters.

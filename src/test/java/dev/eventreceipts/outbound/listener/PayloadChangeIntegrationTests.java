@@ -456,7 +456,7 @@ class PayloadChangeIntegrationTests {
         }
         try (Deployment next = new Deployment(database, After.class)) {
             eventually(() -> rows(next).size() == 1);
-            assertThat(deploymentsInAuditLog(next)).containsExactly("outbox-retry");
+            assertThat(deploymentsInAuditLog(next)).containsExactly("retry-message");
         }
     }
 

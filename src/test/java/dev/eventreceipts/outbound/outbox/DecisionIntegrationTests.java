@@ -7,11 +7,16 @@ import dev.eventreceipts.OnH2;
 import dev.eventreceipts.OnPostgres;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.ReceiverBean;
+import dev.eventreceipts.operations.search.ReceiptSearch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.Nested;
@@ -19,6 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.aop.AfterReturningAdvice;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.web.context.request.RequestContextHolder;
 
 /** How operators find messages, and retry, resend, confirm or dismiss them. */
 @Tag("core")
@@ -56,6 +65,54 @@ class DecisionIntegrationTests {
         }
 
         @Test
+        void messageThatMovesDuringTheSearchIsListed(@ReceiverBean MessageSearch search) {
+            removeMessages("mail");
+            String message = deliverUntil("uncertain", "mail", "500");
+
+            Response page = getWhileMoving("/messages?consumer=mail@1", search, "routes", message, "state = 'failed'");
+
+            assertThat(page.body().findValuesAsString("id")).contains(message);
+        }
+
+        @Test
+        void receiptWhoseMessageMovesDuringTheSearchIsListed(@ReceiverBean ReceiptSearch search) {
+            String message = deliverUntil("uncertain", "mail", "500");
+            leaveBehind(message, "state = 'pending', due_at = current_timestamp + interval '1' hour");
+            // A consumer with few receipts is searched without the states of its messages.
+            String addTraffic = "update event_receipts_traffic set events = events + ? where consumer = 'mail@1'";
+            jdbc.update(addTraffic, 10_000);
+
+            Response page =
+                    getWhileMoving("/receipts?outcome=retrying", search, "messages", message, "state = 'waiting'");
+
+            jdbc.update(addTraffic, -10_000);
+            assertThat(page.body().findValuesAsString("id")).contains(message);
+        }
+
+        /** Changes a message in another transaction, as soon as the search has called the bean in this field once. */
+        private Response getWhileMoving(String path, Object search, String field, String message, String change) {
+            Object original = Objects.requireNonNull(ReflectionTestUtils.getField(search, field));
+            var hasMoved = new AtomicBoolean();
+            var proxy = new ProxyFactory(original);
+            proxy.addAdvice((AfterReturningAdvice) (result, method, arguments, target) -> {
+                boolean isRequest = RequestContextHolder.getRequestAttributes() != null;
+                if (isRequest && !hasMoved.getAndSet(true)) {
+                    CompletableFuture.runAsync(() -> leaveBehind(message, change))
+                            .join();
+                }
+            });
+            ReflectionTestUtils.setField(search, field, proxy.getProxy());
+            try {
+                Response response = receiver.get(path);
+                assertThat(hasMoved).isTrue();
+                return response;
+            } finally {
+                ReflectionTestUtils.setField(search, field, original);
+                removeMessages("mail");
+            }
+        }
+
+        @Test
         void deliveredEventIsSentAgainAfterAWarningWithANewKey() throws IOException {
             String id = Receiver.newId();
             String message = awaitOutcome(deliver(id, "billing", "200-500-200"), "delivered")
@@ -77,7 +134,7 @@ class DecisionIntegrationTests {
             assertThat(keys.get(2)).as("the retry of a resend").isEqualTo(keys.get(1));
             assertThat(List.of(keys.get(0), keys.get(1), keys.get(3))).doesNotHaveDuplicates();
             assertThat(receiver.get("/audit?target=/messages/" + message).at("/items/0/action"))
-                    .isEqualTo("outbox-resend");
+                    .isEqualTo("resend-message");
         }
 
         @Test

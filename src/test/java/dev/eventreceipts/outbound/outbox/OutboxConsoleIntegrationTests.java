@@ -146,7 +146,7 @@ class OutboxConsoleIntegrationTests {
             assertThat(resend("/messages/" + message + "/" + verb).status()).isEqualTo(200);
 
             assertThat(receiver.get("/audit?target=/messages/" + message).at("/items/0/action"))
-                    .isEqualTo("outbox-" + verb);
+                    .isEqualTo(verb + "-message");
             assertThat(open("/console/activity?limit=1").asNormalizedText()).contains(pastTense + " an event");
             assertThat(readEvent(message)).contains("anonymous " + pastTense);
         }

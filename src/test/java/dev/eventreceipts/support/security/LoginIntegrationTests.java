@@ -95,8 +95,8 @@ class LoginIntegrationTests {
                 .status();
     }
 
-    private static Response preview(Receiver receiver) {
-        return receiver.post("/replays/preview", JSON, "{\"rejections\":{}}");
+    private static Response startReplay(Receiver receiver) {
+        return receiver.post("/replays", JSON, "{\"rejections\":{}}");
     }
 
     @Test
@@ -254,11 +254,11 @@ class LoginIntegrationTests {
 
     @Test
     void apiAcceptsTokensAndTheClaimDecidesTheRole() {
-        assertThat(preview(stranger.as(provider.bearer("ci", "on-call"))).status())
-                .isEqualTo(200);
+        assertThat(startReplay(stranger.as(provider.bearer("ci", "on-call"))).status())
+                .isEqualTo(202);
         Receiver support = stranger.as(provider.bearer("sam", "support"));
         assertThat(support.get("/receipts").status()).isEqualTo(200);
-        assertThat(preview(support).status()).isEqualTo(403);
+        assertThat(startReplay(support).status()).isEqualTo(403);
         assertThat(stranger.as(provider.bearer("mallory", "staff"))
                         .get("/receipts")
                         .status())

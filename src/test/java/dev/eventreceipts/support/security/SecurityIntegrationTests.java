@@ -349,13 +349,19 @@ class SecurityIntegrationTests {
         void roleDecidesWhetherAnOperatorMayMakeChanges() {
             assertThat(bob.get("/receipts").status()).isEqualTo(200);
             assertThat(post(bob, "/contracts/check", "id: x").line()).isEqualTo("400  invalid-contract");
-            Response rejected = post(bob, "/replays/preview", PREVIEW);
+            Response rejected = post(bob, "/replays", "{}");
             assertThat(rejected.line()).isEqualTo("403  forbidden");
-            assertThat(rejected.at("/instance")).isEqualTo("/replays/preview");
-            assertThat(post(ada, "/replays/preview", PREVIEW).status()).isEqualTo(200);
-            String erasure = "{\"subject\":\"a\"}";
-            assertThat(post(bob, "/erasures/preview", erasure).status()).isEqualTo(403);
-            assertThat(post(ada, "/erasures/preview", erasure).status()).isEqualTo(200);
+            assertThat(rejected.at("/instance")).isEqualTo("/replays");
+            assertThat(post(ada, "/replays", "{}").status()).isEqualTo(400);
+            assertThat(post(bob, "/erasures", "{}").status()).isEqualTo(403);
+            assertThat(post(ada, "/erasures", "{}").status()).isEqualTo(400);
+        }
+
+        @Test
+        void viewerMayPreview() {
+            assertThat(post(bob, "/replays/preview", PREVIEW).status()).isEqualTo(200);
+            assertThat(post(bob, "/erasures/preview", "{\"subject\":\"a\"}").status())
+                    .isEqualTo(200);
         }
 
         @Test

@@ -10,6 +10,7 @@ import dev.eventreceipts.Project;
 import dev.eventreceipts.Receiver;
 import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.ReceiverBean;
+import dev.eventreceipts.core.ledger.EventOutcome;
 import jakarta.persistence.Entity;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.web.server.LocalServerPort;
@@ -131,13 +133,66 @@ class ApiIntegrationTests {
                 .contains("key", "projection", "adaptations", "href");
     }
 
+    /** A generated client has all types in one package, where a nested record's name lacks its context. */
+    @Test
+    void descriptionNamesSchemasAndOperationsForWhatTheyAre() {
+        JsonNode description = get("/api/openapi.json").body();
+
+        assertThat(description.at("/components/schemas").propertyNames())
+                .noneMatch(name -> name.endsWith("View"))
+                .filteredOn(name -> name.matches("[A-Z][a-z]+"))
+                .containsOnly("Erasure", "Incident", "Message", "Problem", "Receipt", "Rejection", "Replay");
+        assertThat(description.findValuesAsString("operationId")).noneMatch(id -> id.matches("[a-z]+"));
+    }
+
+    @Test
+    void descriptionListsTheValuesOfFilters() {
+        assertThat(allowedValues("/receipts", "outcome")).hasSameElementsAs(outcomes(each -> !each.isOfRejections()));
+        assertThat(allowedValues("/messages", "outcome")).hasSameElementsAs(outcomes(EventOutcome::hasMessage));
+        assertThat(allowedValues("/rejections", "state")).containsOnly("rejected", "contract-update-required");
+        assertThat(allowedValues("/rejections", "resolution")).containsOnly("open", "resolved", "dismissed");
+    }
+
+    private static List<String> outcomes(Predicate<EventOutcome> condition) {
+        return Stream.of(EventOutcome.values())
+                .filter(condition)
+                .map(EventOutcome::toString)
+                .toList();
+    }
+
+    private List<String> allowedValues(String path, String parameter) {
+        return get("/api/openapi.json")
+                .body()
+                .path("paths")
+                .path(path)
+                .at("/get/parameters")
+                .valueStream()
+                .filter(each -> each.path("name").stringValue().equals(parameter))
+                .flatMap(each -> each.at("/schema/enum").valueStream())
+                .map(JsonNode::asString)
+                .toList();
+    }
+
+    /** A TypeScript client accepts the union of all bodies, so one body without a type would allow any object. */
+    @Test
+    void descriptionGivesEachBodyOfADeliveryAType() {
+        assertThat(get("/api/openapi.json")
+                        .body()
+                        .at("/paths/~1events/post/requestBody")
+                        .findValues("schema"))
+                .isNotEmpty()
+                .allMatch(schema -> schema.has("type") || schema.has("$ref"));
+    }
+
     @Test
     void descriptionOfDeliveriesHasAllModesAndResponses() {
         JsonNode delivery = get("/api/openapi.json").body().at("/paths/~1events/post");
 
         assertThat(delivery.at("/requestBody/content").propertyNames())
                 .containsExactly(
-                        "application/cloudevents+json", "application/cloudevents-batch+json", "application/json");
+                        "application/cloudevents+json",
+                        "application/cloudevents-batch+json",
+                        "application/octet-stream");
         assertThat(delivery.path("responses").propertyNames())
                 .contains("200", "201", "207", "400", "401", "403", "409", "413", "415", "422", "429", "503");
         assertThat(delivery.at("/responses/409/$ref").stringValue()).endsWith("/Problem");
