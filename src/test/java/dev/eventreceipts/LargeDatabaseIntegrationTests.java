@@ -570,7 +570,8 @@ class LargeDatabaseIntegrationTests {
                             "update event_receipts_outbox set state = 'failed' where cast(receipt as varchar) like '%-000000000001'")
                     .update();
 
-            assertThat(receiver.get("/console/consumer?id=billing@1").text()).contains("Retry 1 failed event");
+            assertThat(receiver.get("/console/consumer?id=billing@1").text())
+                    .contains("Retry all", "Dismiss 1 failed event");
         }
 
         @Test

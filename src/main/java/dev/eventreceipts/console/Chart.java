@@ -26,12 +26,6 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
         public Instant startOf(int interval) {
             return start.plus(Duration.ofMinutes((long) interval * minutes));
         }
-
-        /** Where a time is on the axis, from 0 to 100. */
-        public double percentOf(Instant time) {
-            double percent = Duration.between(start, time).toSeconds() * 100.0 / (size * minutes * 60);
-            return Math.max(0, Math.min(100, percent));
-        }
     }
 
     /**

@@ -176,10 +176,12 @@ class EventPages {
         return group(receipts.stream().map(EventRow::of).toList());
     }
 
-    /** Puts the rows of each event together. */
+    /** Puts the rows of each event together, sorted by consumer. */
     private static List<List<EventRow>> group(List<EventRow> rows) {
         Function<EventRow, Object> event = row -> row.event().id() == null ? row.position() : row.event();
         var groups = rows.stream().collect(Collectors.groupingBy(event, LinkedHashMap::new, Collectors.toList()));
-        return List.copyOf(groups.values());
+        return groups.values().stream()
+                .map(group -> group.stream().sorted(EventRow.BY_CONSUMER).toList())
+                .toList();
     }
 }

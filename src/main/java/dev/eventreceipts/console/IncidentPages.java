@@ -119,7 +119,7 @@ class IncidentPages {
 
     private void addBacklogs(Incident incident, Model model) {
         model.addAttribute("seenAt", messages.now());
-        List<Backlog> backlogs = findConsumers(incident, reports).stream()
+        List<Backlog> backlogs = findConsumers(incident).stream()
                 .limit(MAX_CONSUMERS)
                 .map(reports::findBacklog)
                 .toList();
@@ -131,7 +131,7 @@ class IncidentPages {
     }
 
     /** Returns the ids of the consumers that are affected by an incident about undelivered messages. */
-    static List<String> findConsumers(Incident incident, TargetStatusService reports) {
+    private List<String> findConsumers(Incident incident) {
         if (!incident.isAboutTarget()) {
             return List.of(incident.subject());
         }

@@ -3,6 +3,7 @@ package dev.eventreceipts.console;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.operations.incident.Incident;
 import dev.eventreceipts.operations.incident.IncidentService;
 import dev.eventreceipts.operations.incident.IncidentService.OpenIncidents;
 import dev.eventreceipts.outbound.outbox.OutcomeCounts;
@@ -121,16 +122,14 @@ class OverviewPage {
     }
 
     /**
-     * Counts the undelivered events of the consumers that have an open incident about their messages. The undelivered
-     * events of other consumers are normal traffic, and are not counted.
+     * Adds up the backlogs of all consumers. Returns zero unless an incident is about undelivered events, because a
+     * backlog alone is normal traffic.
      */
     private CappedCount countUndelivered(Map<String, OutcomeCounts> unfinished) {
-        return incidents.findOfMessages().stream()
-                .flatMap(incident -> IncidentPages.findConsumers(incident, reports).stream())
-                .distinct()
-                .map(consumer ->
-                        unfinished.getOrDefault(consumer, OutcomeCounts.NONE).total())
-                .reduce(CappedCount.ZERO, CappedCount::plus);
+        if (incidents.findOpenAsLastChecked().stream().noneMatch(Incident::isAboutMessages)) {
+            return CappedCount.ZERO;
+        }
+        return unfinished.values().stream().map(OutcomeCounts::total).reduce(CappedCount.ZERO, CappedCount::plus);
     }
 
     /** When each target with an open circuit breaker is tried next, unless a message is due already. */

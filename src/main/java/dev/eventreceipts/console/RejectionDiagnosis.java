@@ -185,10 +185,10 @@ class RejectionDiagnosis {
                 .flatMap(name -> findDifferences(pointer.appendProperty(name), one.path(name), other.path(name)));
     }
 
-    /** The extensions of a rejected event; empty if the input is not one valid event. */
-    public Map<String, Object> extensions(Rejection rejection) {
+    /** The event that was rejected; null if the input is not one valid event. */
+    public @Nullable ValidEvent readEvent(Rejection rejection) {
         List<ReadResult.Item> events = validation.validate(rejection).events();
-        return events.size() == 1 ? events.get(0).event().extensions() : Map.of();
+        return events.size() == 1 ? events.get(0).event() : null;
     }
 
     /** Loads a rejection again with its input, which listings leave out. */

@@ -39,6 +39,8 @@ class StatusService {
     /** If a contract's {@code when} condition has skipped this many events and matched none, it is probably wrong. */
     private static final int MANY_FILTERED = 20;
 
+    private static final int MAX_SHOWN_INCIDENTS = 10;
+
     private final ContractRegistry contracts;
     private final ReceiptQueries receipts;
     private final Traffic traffic;
@@ -90,6 +92,14 @@ class StatusService {
             Chart trend,
             @Nullable TargetStatus target) {
 
+        /** The rows of the table of incidents. They have no groups of rejections, which would cost a query each. */
+        public List<IncidentService.Item> mostUrgentIncidents() {
+            return incidents.stream()
+                    .limit(MAX_SHOWN_INCIDENTS)
+                    .map(each -> new IncidentService.Item(each, List.of()))
+                    .toList();
+        }
+
         public long countOpenRejections() {
             return incidents.stream()
                     .filter(each -> each.kind() == IncidentKind.EVENTS_REJECTED)
@@ -123,9 +133,7 @@ class StatusService {
         private final Map<String, List<Sum>> sums =
                 traffic.sumUp(null, axis.start(), axis.minutes(), axis.size()).stream()
                         .collect(Collectors.groupingBy(Sum::name));
-        private final List<Incident> open = incidents.findOpenOrClosedSince(now).stream()
-                .filter(Incident::isOpen)
-                .toList();
+        private final List<Incident> open = incidents.findOpenAsLastChecked();
         private final Map<String, Instant> lastOfProducer = new HashMap<>(activity.findLastEvents());
         private final Map<String, Instant> lastOfConsumer = new HashMap<>();
         private final Set<String> filtering = new HashSet<>();
@@ -211,18 +219,18 @@ class StatusService {
         return contract.deliverTo() == null ? Layer.OF_CONSUMER : Layer.OF_CONSUMER_WITH_TARGET;
     }
 
-    List<Incident> selectOfProducer(List<Incident> all, String producer) {
+    private List<Incident> selectOfProducer(List<Incident> all, String producer) {
         return all.stream()
                 .filter(incident -> concernsProducer(incident, producer))
                 .toList();
     }
 
     /**
-     * Whether an incident concerns a producer. For an open incident about rejections, the producer is looked up in the
+     * Whether an incident concerns a producer. For an incident about rejections, the producer is looked up in the
      * causes of the rejections, because the incident's subject names the consumer if there is one.
      */
     private boolean concernsProducer(Incident incident, String producer) {
-        if (incident.kind() == IncidentKind.EVENTS_REJECTED && incident.isOpen()) {
+        if (incident.kind() == IncidentKind.EVENTS_REJECTED) {
             return rejections.findCauses(incident).stream()
                     .anyMatch(cause -> producer.equals(Objects.toString(cause.producer(), "")));
         }
@@ -242,7 +250,7 @@ class StatusService {
                 .map(ProducerProperties.Topic::name);
     }
 
-    static List<Incident> selectOfConsumer(List<Incident> all, ConsumerContract contract) {
+    private static List<Incident> selectOfConsumer(List<Incident> all, ConsumerContract contract) {
         return all.stream()
                 .filter(incident -> concernsConsumer(incident, contract))
                 .toList();

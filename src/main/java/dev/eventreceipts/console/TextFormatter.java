@@ -3,6 +3,7 @@ package dev.eventreceipts.console;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.operations.replay.ReplayJob;
 import dev.eventreceipts.operations.replay.ReplayService;
+import dev.eventreceipts.operations.search.EventTypeService.Sender;
 import dev.eventreceipts.outbound.outbox.MessageRepository;
 import dev.eventreceipts.support.audit.AuditEntry;
 import dev.eventreceipts.support.host.HostDatabase;
@@ -10,9 +11,12 @@ import dev.eventreceipts.support.security.LocalAccess;
 import dev.eventreceipts.support.web.Links;
 import java.nio.charset.StandardCharsets;
 import java.text.NumberFormat;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +29,12 @@ class TextFormatter {
 
     /** The longest query in a link. By default, Tomcat and nginx allow 8 KB for the URL and the headers. */
     private static final int MAX_QUERY_LENGTH = 4_000;
+
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
+
+    /** Compares the numbers in versions by their values, so that {@code v2} comes before {@code v10}. */
+    static final Comparator<String> VERSION_ORDER =
+            Comparator.comparing(TextFormatter::padNumbers).thenComparing(Comparator.naturalOrder());
 
     private final ReplayService replays;
     private final MessageRepository messages;
@@ -54,6 +64,17 @@ class TextFormatter {
     public static boolean fitInLink(@Nullable String... values) {
         String all = Stream.of(values).filter(Objects::nonNull).collect(Collectors.joining());
         return UriUtils.encode(all, StandardCharsets.UTF_8).length() <= MAX_QUERY_LENGTH;
+    }
+
+    private static String padNumbers(String version) {
+        return NUMBER.matcher(version)
+                .replaceAll(number -> "0".repeat(18 - number.group().length()) + number.group());
+    }
+
+    public static List<Sender> sortByVersion(List<Sender> senders) {
+        return senders.stream()
+                .sorted(Comparator.comparing(sender -> Objects.toString(sender.schemaVersion(), ""), VERSION_ORDER))
+                .toList();
     }
 
     /** Shortens a URL to its host and its last segment. */

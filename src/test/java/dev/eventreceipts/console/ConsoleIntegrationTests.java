@@ -253,7 +253,7 @@ class ConsoleIntegrationTests {
             declare("refunds@1", REFUND, 7);
             await().until(
                             () -> open(browser, "/console/consumer?id=refunds%401")
-                                    .asNormalizedText(),
+                                    .asXml(),
                             text -> text.contains("Version 7"));
             HtmlPage resolved = button(rejectedAgain, "Replay").click();
             assertThat(resolved.asNormalizedText()).contains("The rejection is resolved", "anonymous replayed it");
@@ -362,16 +362,17 @@ class ConsoleIntegrationTests {
         headers.remove("ce-type");
         assertThat(receiver.post("/shop/events", headers, "{}").status()).isEqualTo(400);
         try (WebClient browser = browser()) {
-            HtmlPage incident =
-                    open(browser, "/console").getAnchorByText("No id in events").click();
+            HtmlPage incident = open(browser, "/console")
+                    .getAnchorByText("The attribute id is missing in events")
+                    .click();
             HtmlButton dismiss = button(incident, "Dismiss 1 event");
             HtmlInput why = dismiss.getEnclosingForm().getInputByName("why");
             why.type("a test");
             dismiss.click();
 
             assertThat(open(browser, "/console").asNormalizedText())
-                    .contains("No id in stamp.sold")
-                    .doesNotContain("No id in events");
+                    .contains("The attribute id is missing in stamp.sold")
+                    .doesNotContain("The attribute id is missing in events");
         }
     }
 
@@ -397,7 +398,7 @@ class ConsoleIntegrationTests {
         try (WebClient browser = browser()) {
             await().untilAsserted(() -> {
                 HtmlPage incident = open(browser, "/console")
-                        .getAnchorByText("orders@1 finds no status in " + Receiver.TYPE)
+                        .getAnchorByText("orders@1 cannot find the field status in " + Receiver.TYPE)
                         .click();
                 assertThat(incident.asNormalizedText()).contains("rejected again missing-data-status");
                 assertThat(incident.querySelectorAll("h2.bad"))
@@ -776,11 +777,11 @@ class ConsoleIntegrationTests {
                 [{"specversion":"0.3","id":"old","source":"urn:checkout:orders","type":"a","subject":"b"}]""");
         try (WebClient browser = browser()) {
             for (var mistake : Map.of(
-                            "Invalid time in " + Receiver.TYPE,
+                            "The attribute time is invalid in " + Receiver.TYPE,
                             "time was 2026-12-24 18:36",
-                            "orders@1 does not accept status in " + Receiver.TYPE,
+                            "orders@1 does not accept the value of status in " + Receiver.TYPE,
                             "status was 17",
-                            "The CloudEvents version is not supported",
+                            "The CloudEvents version of " + Receiver.TYPE + " is not supported",
                             "specversion was 0.3")
                     .entrySet()) {
                 HtmlPage incident = open(browser, "/console")

@@ -196,7 +196,7 @@ class NightBrowserTests {
     private void producerIsToldWhatOnlyItCanRepair() {
         send("time", "2026-12-24 18:36", 1, "orderId", 400);
         reloadUntil("1 open incident");
-        click("Invalid time", "Contact shop");
+        click("time is invalid", "Contact shop");
         click("Copy", "Copied");
         send("time", TIME, 1, "orderId", 201); // as the copied note asks
         reloadUntil("No open incidents");

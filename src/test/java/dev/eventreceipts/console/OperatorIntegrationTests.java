@@ -224,7 +224,7 @@ class OperatorIntegrationTests {
         declare("spam", CONTRACT.formatted("spam", "spam.sent"));
         String shown = deliverNew("spam.sent", "2").at("/rejection");
         HtmlPage page = open("/console/consumer?id=spam")
-                .getAnchorByText("See what changed")
+                .getAnchorByText("spam does not accept schema version 2")
                 .click();
         String newer = deliverNew("spam.sent", "2").at("/rejection");
 

@@ -17,6 +17,7 @@ import org.htmlunit.Page;
 import org.htmlunit.WebClient;
 import org.htmlunit.html.DomAttr;
 import org.htmlunit.html.DomNode;
+import org.htmlunit.html.HtmlAnchor;
 import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
@@ -92,7 +93,7 @@ class OverviewIntegrationTests {
 
     @Test
     @Order(4)
-    void failureIsRedUntilItsIncidentClosesAndStaysMarked() throws IOException {
+    void failureIsRedUntilItsIncidentClosesAndStaysInTheChart() throws IOException {
         shop.updateSubscription(StripeEvents.BASIL);
 
         assertThat(row("stripe")).contains("events rejected").endsWith("1 rejected");
@@ -100,12 +101,11 @@ class OverviewIntegrationTests {
         assertThat(row("github")).contains("healthy");
         assertThat(text("/console/chart?producer=stripe", ".legend .rejections"))
                 .isEqualTo("rejected 1");
-        assertThat(text("/console/chart?producer=stripe", ".marks .warning")).contains("does not accept", "open since");
-        assertThat(open("/console/chart?producer=github").querySelectorAll(".rejections, .marks"))
+        assertThat(open("/console/chart?producer=github").querySelectorAll(".rejections"))
                 .isEmpty();
 
         HtmlPage incident = open("/console/producer?name=stripe")
-                .getAnchorByText("See what changed")
+                .<HtmlAnchor>querySelector(".incidents a")
                 .click();
         assertThat(oneLine(incident.querySelector("h1 .chip.warn"))).isEqualTo("open");
         incident.<HtmlInput>querySelector("form[action*=dismiss] input:not([type=hidden])")
@@ -117,7 +117,6 @@ class OverviewIntegrationTests {
         assertThat(open("/console/chart").querySelectorAll("svg .rejections"))
                 .as("the bar keeps its color")
                 .hasSize(1);
-        assertThat(text("/console/chart", ".marks .closed")).contains("does not accept");
     }
 
     @Test

@@ -18,7 +18,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Service;
 import org.springframework.util.StringUtils;
@@ -81,12 +80,7 @@ public class IncidentService {
      */
     public OpenIncidents findOpen(OffsetPaging paging) {
         watcher.refresh();
-        List<Incident> open = table.findOpen().stream()
-                .sorted(BY_URGENCY
-                        .thenComparing(rejections.order())
-                        .thenComparing(Incident::startedAt)
-                        .thenComparing(Incident::id))
-                .toList();
+        List<Incident> open = findOpenAsLastChecked();
         Page<Incident> page = paging.cut(open);
         return new OpenIncidents(
                 new Page<>(page.items().stream().map(this::toItem).toList(), page.next()),
@@ -94,22 +88,18 @@ public class IncidentService {
                 rejections.sumUp());
     }
 
-    /** Returns the open incidents about recorded events that have not reached their target, without a new check. */
-    public List<Incident> findOfMessages() {
-        return table.findOpen().stream().filter(Incident::isAboutMessages).toList();
-    }
-
     /** Checks for incidents now, so that a page shows the effect of a repair at once. */
     public void refresh() {
         watcher.refresh();
     }
 
-    /**
-     * The open incidents as the last check has stored them, the most urgent first, followed by the incidents that have
-     * closed since the given time.
-     */
-    public List<Incident> findOpenOrClosedSince(Instant time) {
-        return Stream.concat(table.findOpen().stream().sorted(BY_URGENCY), findClosedSince(time).stream())
+    /** The open incidents as the last check has stored them, the most urgent first. */
+    public List<Incident> findOpenAsLastChecked() {
+        return table.findOpen().stream()
+                .sorted(BY_URGENCY
+                        .thenComparing(rejections.order())
+                        .thenComparing(Incident::startedAt)
+                        .thenComparing(Incident::id))
                 .toList();
     }
 

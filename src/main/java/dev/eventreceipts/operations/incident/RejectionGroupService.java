@@ -17,7 +17,6 @@ import dev.eventreceipts.operations.replay.RejectionResolver;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.web.OffsetPaging;
 import dev.eventreceipts.support.web.Page;
-import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -96,30 +95,7 @@ public class RejectionGroupService implements IncidentDetector {
             @Nullable String producer,
             long count,
             Instant firstSeenAt,
-            Instant lastSeenAt) {
-
-        private static String title(
-                @Nullable String consumer, String reason, @Nullable String type, @Nullable String schemaVersion) {
-            String name = Reason.nameIn(reason);
-            String events = type == null ? "events" : type;
-            return switch (Reason.fromCode(reason)) {
-                case SCHEMA_VERSION_NOT_ACCEPTED ->
-                    consumer + " does not accept schema version " + (schemaVersion == null ? "none" : schemaVersion);
-                case TYPE_NOT_IN_CONTRACT -> "No consumer subscribes to " + events;
-                case DATASCHEMA_MISMATCH -> consumer + " does not accept the dataschema of " + events;
-                case MISSING_DATA_FIELD, MISSING_KEY -> consumer + " finds no " + name + " in " + events;
-                case INVALID_DATA_FIELD -> consumer + " does not accept " + name + " in " + events;
-                case DATA_VIOLATES_SCHEMA -> consumer + " finds that its JSON Schema is violated by " + events;
-                case IDENTITY_CONFLICT -> consumer + " has recorded other events with the ids of " + events;
-                case MISSING_SCHEMA_VERSION -> "No schema version in " + events;
-                case MISSING_ATTRIBUTE -> "No " + name + " in " + events;
-                case INVALID_ATTRIBUTE -> "Invalid " + name + " in " + events;
-                case SOURCE_OUTSIDE_BOUNDARY -> "A source outside the boundary in " + events;
-                case EVENT_TOO_LARGE -> "Events may be missing: oversized webhooks";
-                default -> ProblemType.valueOf(Reason.fromCode(reason).name()).title();
-            };
-        }
-    }
+            Instant lastSeenAt) {}
 
     /**
      * The totals of the open rejections.
@@ -305,7 +281,39 @@ public class RejectionGroupService implements IncidentDetector {
                         .formatted(subscriber.get().id(), cause.type(), cause.producer());
             }
         }
-        return Group.title(cause.consumer(), cause.reason(), cause.type(), cause.schemaVersion()) + fromProducer;
+        return describeReason(cause);
+    }
+
+    static String describeReason(RejectionCause cause) {
+        String consumer = cause.consumer();
+        String name = Reason.nameIn(cause.reason());
+        String fromProducer = cause.producer() == null ? "" : " from " + cause.producer();
+        String events = Objects.toString(cause.type(), "events") + fromProducer;
+        return switch (Reason.fromCode(cause.reason())) {
+            case SCHEMA_VERSION_NOT_ACCEPTED ->
+                cause.schemaVersion() == null
+                        ? consumer + " does not accept events" + fromProducer + " without a schema version"
+                        : consumer + " does not accept schema version " + cause.schemaVersion() + fromProducer;
+            case TYPE_NOT_IN_CONTRACT -> "No consumer subscribes to " + events;
+            case DATASCHEMA_MISMATCH -> consumer + " does not accept the dataschema of " + events;
+            case MISSING_DATA_FIELD -> consumer + " cannot find the field " + name + " in " + events;
+            case MISSING_KEY -> consumer + " cannot find the ordering key " + name + " in " + events;
+            case INVALID_DATA_FIELD -> consumer + " does not accept the value of " + name + " in " + events;
+            case DATA_VIOLATES_SCHEMA -> "The data of " + events + " does not match the schema of " + consumer;
+            case IDENTITY_CONFLICT ->
+                consumer + " has already recorded the ids of " + events + " with different content";
+            case MISSING_SCHEMA_VERSION -> "The schema version is missing in " + events;
+            case MISSING_ATTRIBUTE -> "The attribute " + name + " is missing in " + events;
+            case INVALID_ATTRIBUTE -> "The attribute " + name + " is invalid in " + events;
+            case INVALID_ATTRIBUTE_NAME -> "An attribute has an invalid name in " + events;
+            case SOURCE_OUTSIDE_BOUNDARY -> "The source of " + events + " is outside the boundary";
+            case SOURCE_NOT_ALLOWED -> "The source of " + events + " is not allowed";
+            case UNSUPPORTED_CONTEXT_VERSION -> "The CloudEvents version of " + events + " is not supported";
+            case UNSUPPORTED_CONTENT_TYPE -> "The media type of " + events + " is not supported";
+            case UNSUPPORTED_CONTENT_ENCODING -> "The content encoding of " + events + " is not supported";
+            case MALFORMED_EVENT -> "Events" + fromProducer + " cannot be parsed";
+            case EVENT_TOO_LARGE -> "Webhooks" + fromProducer + " were too large to be stored";
+        };
     }
 
     /**

@@ -7,6 +7,7 @@ import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.support.web.Position;
+import java.util.Comparator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,10 @@ public record EventRow(
         EventOutcome outcome,
         @Nullable StoredReceipt receipt,
         @Nullable Rejection rejection) {
+
+    /** Sorts by the consumer's id. Rows without a consumer come last. */
+    public static final Comparator<EventRow> BY_CONSUMER = Comparator.comparing((EventRow row) -> row.consumer == null)
+            .thenComparing(row -> Objects.toString(row.consumer, ""));
 
     public static EventRow of(StoredReceipt receipt) {
         var position = new Position(receipt.recordedAt(), receipt.id());

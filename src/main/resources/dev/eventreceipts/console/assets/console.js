@@ -66,6 +66,19 @@ document.addEventListener('input', event => {
 
 document.addEventListener('htmx:load', event => prepare(event.target)); // the page, and each part that htmx replaces
 
+// After a refresh, htmx restores the focus only to an element with an id. Others are recognized by what they lead to.
+const purposeOf = control => [control.getAttribute('href'), control.form?.getAttribute('action'), control.name, control.value].join();
+const findAlike = control => [...document.querySelectorAll(control.localName)].filter(each => purposeOf(each) === purposeOf(control));
+let focused;
+
+document.addEventListener('htmx:beforeSwap', () => {
+  const control = document.activeElement;
+  focused = { control, index: findAlike(control).indexOf(control) };
+});
+document.addEventListener('htmx:afterSwap', () => {
+  if (document.activeElement === document.body) findAlike(focused.control)[focused.index]?.focus({ preventScroll: true });
+});
+
 document.addEventListener('click', async event => {
   const button = event.target.closest('button[data-copy]');
   if (!button) return;

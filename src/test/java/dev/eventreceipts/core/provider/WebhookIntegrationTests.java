@@ -632,7 +632,7 @@ class WebhookIntegrationTests {
         assertThat(log).contains("A webhook for github is rejected as too large (6000011 bytes)");
         assertThat(ada.get("/actuator/prometheus").text())
                 .containsPattern("event_receipts_webhooks_oversized_total [1-9]");
-        assertThat(ada.get("/incidents").text()).contains("Events may be missing: oversized webhooks from github");
+        assertThat(ada.get("/incidents").text()).contains("Webhooks from github were too large");
         assertThat(consolePage("/console/incident?reason=event-too-large&producer=github"))
                 .contains("in the provider's delivery log", "Dismiss 1 event")
                 .doesNotContain("Replay 1 event");
@@ -661,7 +661,7 @@ class WebhookIntegrationTests {
         Response response = post("/webhooks/" + producer, "{\"notificationItems\":[" + "NaN,".repeat(70_000) + "1]}");
 
         assertThat(response.line()).isEqualTo("413 rejected event-too-large");
-        assertThat(ada.get("/incidents").text()).contains("Events may be missing: oversized webhooks from " + producer);
+        assertThat(ada.get("/incidents").text()).contains("Webhooks from " + producer + " were too large");
     }
 
     @Test

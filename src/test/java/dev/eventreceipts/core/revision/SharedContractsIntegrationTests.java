@@ -357,7 +357,7 @@ class SharedContractsIntegrationTests {
             browser.getOptions().setCssEnabled(false);
             HtmlPage page = browser.getPage("http://127.0.0.1:" + two.running.port() + "/console/consumer?id=shown");
 
-            assertThat(page.<DomNode>querySelector("#revisions").asNormalizedText())
+            assertThat(page.<DomNode>querySelector("#revisions ol").asNormalizedText())
                     .contains("Revision 2: changed", "Revision 1: added", "shown.yaml on ");
         }
     }

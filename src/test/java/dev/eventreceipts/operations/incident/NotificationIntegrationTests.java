@@ -254,11 +254,14 @@ class NotificationIntegrationTests {
     @Test
     void typeWithASpaceIsShownIfAContractListsIt() {
         Response rejected = send("Object Created");
-        eventually(() -> assertThat(messagesAbout("files finds no bucket")).hasSize(1));
+        eventually(() ->
+                assertThat(messagesAbout("files cannot find the field bucket")).hasSize(1));
         dismiss(rejected);
 
-        eventually(() -> assertThat(messagesAbout("files finds no bucket")).hasSize(2));
-        assertThat(messagesAbout("files finds no bucket")).allMatch(text -> text.contains("in Object Created from ci"));
+        eventually(() ->
+                assertThat(messagesAbout("files cannot find the field bucket")).hasSize(2));
+        assertThat(messagesAbout("files cannot find the field bucket"))
+                .allMatch(text -> text.contains("in Object Created from ci"));
     }
 
     @Test
@@ -266,12 +269,12 @@ class NotificationIntegrationTests {
         send("nobody.wants.this");
         List<Response> rejected =
                 List.of(send("builds.<!channel> ada@example.com"), send("builds.<!channel> ada@example.com"));
-        eventually(() -> assertThat(messagesAbout("builds finds no branch in (not shown) from ci"))
+        eventually(() -> assertThat(messagesAbout("builds cannot find the field branch in (not shown) from ci"))
                 .hasSize(1));
 
         rejected.forEach(NotificationIntegrationTests::dismiss);
 
-        eventually(() -> assertThat(messagesAbout("builds finds no branch in (not shown)"))
+        eventually(() -> assertThat(messagesAbout("builds cannot find the field branch in (not shown)"))
                 .hasSize(2)
                 .last()
                 .asString()

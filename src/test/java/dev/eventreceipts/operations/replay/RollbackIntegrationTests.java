@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.htmlunit.WebClient;
+import org.htmlunit.html.HtmlAnchor;
 import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
@@ -250,11 +251,12 @@ class RollbackIntegrationTests {
                             .containsPattern("Incident opened: The consumer " + consumer + " has missed"));
             try (WebClient browser = new WebClient()) {
                 HtmlPage preview = open(browser, consumer)
+                        .<HtmlAnchor>querySelector(".incidents a")
+                        .<HtmlPage>click()
                         .getAnchorByText("Replay this period")
                         .click();
                 preview.<HtmlButton>querySelector("#count button").click();
-                await().atMost(PATIENCE)
-                        .until(() -> !open(browser, consumer).asNormalizedText().contains("Replay this period"));
+                await().atMost(PATIENCE).until(() -> open(browser, consumer).querySelector(".incidents") == null);
             }
             assertThat(countMessages(consumer)).isEqualTo(1 + 2);
             assertThat(findIncidents(consumer)).isEmpty();

@@ -146,13 +146,17 @@ class UnhandledTypesIntegrationTests {
 
             assertThat(readTotals()).isEqualTo(new Totals(53, 55, true, List.of()));
             List<String> titles = readAll("/incidents?limit=20");
-            assertThat(titles).hasSize(53).doesNotHaveDuplicates().endsWith("No type in events from ci");
+            assertThat(titles)
+                    .hasSize(53)
+                    .doesNotHaveDuplicates()
+                    .endsWith("The attribute type is missing in events from ci");
             String overview = running.consolePage("/console");
             assertThat(overview)
                     .contains("53 open incidents", "55 events are rejected")
-                    .doesNotContain("No type in");
+                    .doesNotContain("The attribute type is missing in");
             String next = overview.replaceFirst("(?s).*href=\"([^\"]*)\" rel=\"next\".*", "$1");
-            assertThat(running.consolePage("/console" + next)).contains("53 open incidents", "No type in");
+            assertThat(running.consolePage("/console" + next))
+                    .contains("53 open incidents", "The attribute type is missing in");
         }
 
         @Test

@@ -237,7 +237,7 @@ class OtherSystemsIntegrationTests {
             assertThat(incidentsOf("works")).isEmpty();
             String waiting = client.get("/receipts?consumer=a").at("/items/0/id");
             assertThat(client.get("/console/receipts/" + waiting).text()).contains("because a is paused");
-            HtmlPage incident = page.getAnchorByText("See what to do").click();
+            HtmlPage incident = page.getAnchorByText("a is paused").click();
             assertThat(incident.asNormalizedText()).contains("anonymous paused it", "3 events are waiting");
 
             incident.<HtmlButton>querySelector(".pause button").click();

@@ -285,7 +285,7 @@ class PayloadChangeIntegrationTests {
                             "Before.renew",
                             "Write a second method",
                             "Replay 1 event");
-            assertThat(text(shared.open(browser, "/consumer?id=renew"), "#listener"))
+            assertThat(text(shared.open(browser, "/consumer?id=renew"), "#listener p"))
                     .contains("Before.renew");
         }
     }

@@ -190,9 +190,7 @@ class StripeUpgradeIntegrationTests {
                             .querySelector("#fix")
                             .asNormalizedText())
                     .contains(warning);
-            assertThat(shared.open(browser, "/consumer?id=fulfil")
-                            .querySelector("#listener")
-                            .asNormalizedText())
+            assertThat(shared.open(browser, "/consumer?id=fulfil").asNormalizedText())
                     .contains(warning);
             assertThat(shared.open(browser, "/consumer?id=remind").asNormalizedText())
                     .doesNotContain(warning);

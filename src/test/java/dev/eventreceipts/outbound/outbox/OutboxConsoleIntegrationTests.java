@@ -76,7 +76,7 @@ class OutboxConsoleIntegrationTests {
             Response incidents = receiver.get("/target-failures");
             assertThat(incidents.at("/items/0/causes/0/events")).isEqualTo("12");
 
-            submit(open("/console/consumer?id=billing@1"), "Retry 12 failed events");
+            submit(open("/console/consumer?id=billing@1"), "Retry all");
 
             for (String message : messages) {
                 Response failed = awaitOutcome(message, "failed");
@@ -162,7 +162,10 @@ class OutboxConsoleIntegrationTests {
             jdbc.update("update event_receipts_event set subject = '200' where type = 'serial'");
             HtmlPage incident = open("/console/consumer?id=serial@1");
             assertThat(incident.asNormalizedText()).contains("next automatic attempt is at 2100-01-01", "5 retrying");
-            assertThat(incident.asXml()).contains("/console/runbooks#target-unreachable");
+            assertThat(incident.getAnchorByText("Events do not reach serial")
+                            .<HtmlPage>click()
+                            .asXml())
+                    .contains("/console/runbooks#target-unreachable");
             assertThat(open("/console").asNormalizedText())
                     .contains("circuit breaker open, next attempt at 2100-01-01");
 
