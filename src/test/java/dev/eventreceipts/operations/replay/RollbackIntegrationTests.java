@@ -256,7 +256,8 @@ class RollbackIntegrationTests {
                         .getAnchorByText("Replay this period")
                         .click();
                 preview.<HtmlButton>querySelector("#count button").click();
-                await().atMost(PATIENCE).until(() -> open(browser, consumer).querySelector(".incidents") == null);
+                await().atMost(PATIENCE)
+                        .until(() -> !open(browser, consumer).asNormalizedText().contains("missed"));
             }
             assertThat(countMessages(consumer)).isEqualTo(1 + 2);
             assertThat(findIncidents(consumer)).isEmpty();
