@@ -1,5 +1,6 @@
 package dev.eventreceipts.autoconfigure;
 
+import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.JsonColumnMapper;
 import dev.eventreceipts.support.host.Schedulers;
 import jakarta.persistence.EntityManagerFactory;
@@ -21,6 +22,7 @@ import org.springframework.context.annotation.Primary;
 import org.springframework.context.support.DefaultLifecycleProcessor;
 import org.springframework.data.jpa.repository.config.EnableJpaRepositories;
 import org.springframework.data.repository.config.BootstrapMode;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
@@ -88,6 +90,12 @@ class ReceiverConfiguration {
                 "hibernate.type.json_format_mapper", JsonColumnMapper.class.getName(),
                 "jakarta.persistence.validation.mode", "none"));
         return factory;
+    }
+
+    /** Unlike Spring Boot's template, this one repeats a statement after a serialization failure. */
+    @Bean
+    JdbcTemplate jdbcTemplate(Database database) {
+        return database.shared().jdbc();
     }
 
     @Bean

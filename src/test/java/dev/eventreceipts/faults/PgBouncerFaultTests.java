@@ -27,6 +27,9 @@ class PgBouncerFaultTests {
     void deliveriesWorkAndNoSettingReachesOtherClients() throws Exception {
         int port = PackagedReceiver.freePort();
         try (Database database = new Database(directory.resolve("postgres"))) {
+            database.jdbc()
+                    .sql("alter database postgres set default_transaction_isolation = serializable")
+                    .update();
             Process pgbouncer = start(port, database.port());
             try {
                 String url = url(port);
@@ -56,7 +59,8 @@ class PgBouncerFaultTests {
         for (int connection = 0; connection < POOL_SIZE; connection++) {
             assertThat(other.sql("""
                     select name from pg_settings where setting <> reset_val
-                    and name in ('lock_timeout', 'statement_timeout', 'search_path', 'idle_in_transaction_session_timeout')""").query(String.class).list()).isEmpty();
+                    and name in ('lock_timeout', 'statement_timeout', 'search_path', 'default_transaction_isolation',
+                        'idle_in_transaction_session_timeout')""").query(String.class).list()).isEmpty();
         }
     }
 

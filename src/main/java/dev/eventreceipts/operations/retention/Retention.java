@@ -141,7 +141,7 @@ class Retention {
         List<OldReceipt> expired = batch.stream()
                 .filter(receipt -> !heldEvents.contains(receipt.eventKey()))
                 .toList();
-        messages.removeAttempts(ledger.expireData(expired));
+        messages.expireAnswers(ledger.expireData(expired));
     }
 
     /**

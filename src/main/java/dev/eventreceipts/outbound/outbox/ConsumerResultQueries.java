@@ -104,13 +104,12 @@ public class ConsumerResultQueries {
      */
     public long countWaitingSince(String consumer, Instant time) {
         String sql = """
-                select count(*) from (select changed_at from event_receipts_outbox where %s order by %s limit :limit) examined
-                where changed_at < :time""".formatted(Route.CONDITION, Route.INDEX_KEY);
+                select count(*) from (select changed_at %s) examined
+                where changed_at < :time""".formatted(Route.FROM_COUNTED);
         return routes.findRoutes(MessageState.ON_THE_WAY).stream()
                 .filter(route -> route.consumer().equals(consumer))
                 .mapToLong(route -> jdbc.sql(sql)
                         .params(route.parameters())
-                        .param("limit", CappedCount.LIMIT)
                         .param("time", SqlValues.timestamp(time))
                         .query(Long.class)
                         .single())

@@ -20,13 +20,17 @@ import org.springframework.stereotype.Component;
 
 /**
  * Counts messages for pages and metrics. No statement reads more than {@link CappedCount#LIMIT} entries of an index,
- * however large a backlog is. The {@code order by} of each statement makes the database choose that index.
+ * however large a backlog is. The {@code order by} of each statement makes the database choose that index. A value that
+ * is written as a subquery is hidden from the planner, whose statistics may be older than the backlog.
  */
 @Component
 class MessageQueries {
 
     private static final int MAX_OVERDUE = 1_000;
     private static final int MAX_LAST_FAILURES = 200;
+
+    /** A lower bound for due times. With it, H2 skips the finished messages, which its index of the queues contains. */
+    private static final OffsetDateTime EPOCH = SqlValues.timestamp(Instant.EPOCH);
 
     private final JdbcClient jdbc;
 
@@ -121,13 +125,11 @@ class MessageQueries {
     }
 
     CappedCount count(Route route) {
-        return new CappedCount(jdbc.sql("""
-                        select count(*) from (
-                            select 1 as one from event_receipts_outbox where %s order by %s limit :limit) counted""".formatted(Route.CONDITION, Route.INDEX_KEY))
-                .params(route.parameters())
-                .param("limit", CappedCount.LIMIT)
-                .query(Long.class)
-                .single());
+        return new CappedCount(
+                jdbc.sql("select count(*) from (select 1 as one %s) counted".formatted(Route.FROM_COUNTED))
+                        .params(route.parameters())
+                        .query(Long.class)
+                        .single());
     }
 
     /** Whether the target itself, and not an operator, has confirmed a message since this time. */
@@ -151,7 +153,7 @@ class MessageQueries {
     CappedCount countWaiting(UUID orderingKey) {
         String sql = """
                 select count(*) from (
-                    select 1 as one from event_receipts_outbox where ordering_key = ? and state = 'waiting'
+                    select 1 as one from event_receipts_outbox where ordering_key = ? and state = (select 'waiting')
                     order by ordering_key, state, version, arrived_at limit ?) counted""";
         return new CappedCount(jdbc.sql(sql)
                 .params(orderingKey, CappedCount.LIMIT)
@@ -168,7 +170,7 @@ class MessageQueries {
                         select count(*) from (
                             select 1 as one from event_receipts_outbox
                             where state in (:states) and target = :target and changed_at >= :since
-                            order by state, target, changed_at limit :limit) counted""")
+                            order by state, target, changed_at limit (select cast(:limit as integer))) counted""")
                 .param("states", MessageState.namesOf(states))
                 .param("target", target)
                 .param("since", SqlValues.timestamp(since))
@@ -263,8 +265,9 @@ class MessageQueries {
     List<Overdue> findOverdue(String target, List<String> consumers, Instant before) {
         String pending = """
                 select consumer, due_at, false from event_receipts_outbox
-                where target = :target and consumer = :consumer and state = 'pending' and retry = %s and due_at < :before
-                order by target, consumer, state, retry, due_at limit :limit""";
+                where target = :target and consumer = :consumer and (state = 'pending') is true and retry = %s
+                    and due_at >= :epoch and due_at < :before
+                order by target, consumer, retry, due_at limit :limit""";
         String sending = """
                 select consumer, due_at, false from event_receipts_outbox
                 where target = :target and state = 'sending' and retry = false and due_at < :before
@@ -286,6 +289,7 @@ class MessageQueries {
                 .flatMap(query -> query
                         .param("target", target)
                         .param("before", SqlValues.timestamp(before))
+                        .param("epoch", EPOCH)
                         .param("limit", MAX_OVERDUE)
                         .query((row, number) -> new Overdue(row.getString(1), getInstant(row, 2), row.getBoolean(3)))
                         .list()
@@ -307,9 +311,9 @@ class MessageQueries {
     private Optional<Instant> findFirstDue(String target, String consumer, boolean isRetry) {
         return jdbc.sql("""
                         select due_at from event_receipts_outbox
-                        where target = ? and consumer = ? and state = 'pending' and retry = ? and due_at is not null
-                        order by target, consumer, state, retry, due_at limit 1""")
-                .params(target, consumer, isRetry)
+                        where target = ? and consumer = ? and (state = 'pending') is true and retry = ? and due_at >= ?
+                        order by target, consumer, retry, due_at limit 1""")
+                .params(target, consumer, isRetry, EPOCH)
                 .query((row, number) -> getInstant(row, 1))
                 .optional();
     }

@@ -59,7 +59,12 @@ public class MessageRetention implements FreeTexts {
                 SqlValues.ids(receipts));
     }
 
-    /** Removes the history of attempts, because a target's answer may quote the event's data. */
+    /** Removes each history of attempts that contains a target's answer, because it may quote the event's data. */
+    public void expireAnswers(List<UUID> receipts) {
+        updates.removeHistoryWithAnswer(receipts);
+    }
+
+    /** Removes the history of attempts for an erasure, whatever it contains. */
     public void removeAttempts(List<UUID> receipts) {
         updates.removeHistory(receipts);
     }

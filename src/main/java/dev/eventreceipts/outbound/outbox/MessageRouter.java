@@ -215,10 +215,9 @@ class MessageRouter {
     private List<Cause> countAsCause(Route route, MissingTarget missing) {
         return jdbc.sql("""
                         select count(*), count(failed_at), min(changed_at) as since
-                        from (select changed_at, failed_at from event_receipts_outbox where %s order by %s limit :limit) counted
-                        having count(*) > 0""".formatted(Route.CONDITION, Route.INDEX_KEY))
+                        from (select changed_at, failed_at %s) counted
+                        having count(*) > 0""".formatted(Route.FROM_COUNTED))
                 .params(route.parameters())
-                .param("limit", CappedCount.LIMIT)
                 .query((row, number) -> new Cause(
                         route.target(),
                         route.consumer(),
@@ -250,12 +249,14 @@ class MessageRouter {
 
     /**
      * For each given {@link Route}, finds the next target and consumer in the index with the same state and retention
-     * flag, if there is one.
+     * flag, if there is one. The subquery hides the state from PostgreSQL, which may choose any index for a state that
+     * its statistics do not know.
      */
     private List<Route> findNext(List<Route> routes) {
         String next = """
                 (select %1$s from event_receipts_outbox
-                where retains_data = ? and state = ? and (target, consumer) > (?, ?) order by %1$s limit 1)""".formatted(Route.INDEX_KEY);
+                where retains_data = ? and state = (select cast(? as varchar)) and (target, consumer) > (?, ?)
+                order by %1$s limit 1)""".formatted(Route.INDEX_KEY);
         return jdbc.sql(String.join(" union all ", Collections.nCopies(routes.size(), next)))
                 .params(routes.stream()
                         .flatMap(last -> Stream.<Object>of(

@@ -30,8 +30,9 @@ import org.springframework.stereotype.Component;
  * Every {@code update} of the outbox table, and therefore every change of a message's state. Call these methods in a
  * write transaction. Messages are identified by the ids of their receipts.
  *
- * <p>Two idioms look redundant and are not. Inside a {@code case}, Citus accepts {@code current_timestamp} only as a
- * subquery. And {@code is true}, or a {@code case} around a condition, keeps the database from choosing an index for
+ * <p>Three idioms look redundant and are not. Inside a {@code case}, Citus accepts {@code current_timestamp} only as a
+ * subquery. A state or a limit in a subquery is hidden from the planner, whose statistics may be older than the
+ * backlog. And {@code is true}, or a {@code case} around a condition, keeps the database from choosing an index for
  * that condition, in which millions of rows may match.
  */
 @Component
@@ -140,7 +141,7 @@ class MessageUpdater {
         String ranges = IntStream.range(0, consumers)
                 .mapToObj(index -> """
                         select * from (select receipt, due_at from event_receipts_outbox
-                            where target = :target and consumer = :consumer%1$s and state = 'pending' and retry = %2$s
+                            where target = :target and consumer = :consumer%1$s and (state = 'pending') is true and retry = %2$s
                                 and due_at between :bound%1$s and current_timestamp and case when %3$s then true end
                             order by due_at limit :limit for update skip locked) range%1$s""".formatted(index, queue == Queue.RETRIES, HAS_ITS_TURN))
                 .collect(Collectors.joining(" union all "));
@@ -178,11 +179,11 @@ class MessageUpdater {
                         due_at = %1$s, %2$s
                         where receipt = any(array(
                             select receipt from event_receipts_outbox
-                            where target = :target and consumer = :consumer and state = 'pending' and retry = true
+                            where target = :target and consumer = :consumer and (state = 'pending') is true and retry = true
                                 and due_at > current_timestamp and result_code is distinct from :lost
                                 and (failed_at > cast(:failedBefore as timestamp with time zone)) is not true
                                 and due_at > %1$s
-                            order by due_at limit :limit for update skip locked))""".formatted(earliest, LINE_UP))
+                            order by due_at limit (select cast(:limit as integer)) for update skip locked))""".formatted(earliest, LINE_UP))
                 .param("quietTime", toSeconds(quietTime))
                 .param("failedBefore", failedBefore == null ? null : SqlValues.timestamp(failedBefore))
                 .param("quietSince", toSeconds(quietTime.negated()))
@@ -335,7 +336,7 @@ class MessageUpdater {
     void requestCheck(UUID orderingKey) {
         jdbc.sql(UPDATE + """
                         check_at = current_timestamp
-                        where receipt = (select receipt from event_receipts_outbox where ordering_key = :key and state = 'waiting'
+                        where receipt = (select receipt from event_receipts_outbox where ordering_key = :key and state = (select 'waiting')
                             order by ordering_key, state, version, arrived_at, place limit 1) and (state = 'waiting') is true""").param("key", orderingKey).update();
     }
 
@@ -381,6 +382,13 @@ class MessageUpdater {
 
     void releaseDataIfFinished(List<UUID> ids) {
         updateIf(MessageState.IS_FINISHED_SQL, ids, "retains_data = false").update();
+    }
+
+    /** Leaves the other rows alone, because rewriting them caused half of the WAL that retention wrote. */
+    void removeHistoryWithAnswer(List<UUID> ids) {
+        String hasAnswer = """
+                replace(history, '"answer":""', '') like '%"answer":%'""";
+        updateIf(hasAnswer, ids, "history = null").update();
     }
 
     void removeHistory(List<UUID> ids) {

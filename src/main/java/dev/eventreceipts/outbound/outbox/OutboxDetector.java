@@ -5,6 +5,7 @@ import dev.eventreceipts.core.detection.IncidentDetector;
 import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.outbound.outbox.MessageQueries.Failure;
 import dev.eventreceipts.outbound.outbox.MessageQueries.Overdue;
+import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.web.CappedCount;
 import java.time.Duration;
@@ -48,6 +49,7 @@ class OutboxDetector implements IncidentDetector {
     private final MessageRouter routes;
     private final DatabaseClock clock;
     private final PauseService pauses;
+    private final Database database;
 
     /**
      * What is known about the unfinished messages of one target.
@@ -80,11 +82,13 @@ class OutboxDetector implements IncidentDetector {
         }
     }
 
-    OutboxDetector(MessageQueries counts, MessageRouter routes, DatabaseClock clock, PauseService pauses) {
+    OutboxDetector(
+            MessageQueries counts, MessageRouter routes, DatabaseClock clock, PauseService pauses, Database database) {
         this.counts = counts;
         this.routes = routes;
         this.clock = clock;
         this.pauses = pauses;
+        this.database = database;
     }
 
     @Override
@@ -296,10 +300,18 @@ class OutboxDetector implements IncidentDetector {
                 Collections.min(causes.stream().map(Cause::since).toList()));
     }
 
+    private Optional<String> describeOldSnapshot() {
+        return database.dialect()
+                .findOldSnapshot(database.shared().jdbc())
+                .map(holder -> "In PostgreSQL, " + holder
+                        + " holds an old snapshot, which slows down the delivery of events,"
+                        + " especially of ordered ones. Let it finish, or end it, before you look for another cause.");
+    }
+
     private Finding describeStall(Symptoms symptoms, Overdue oldest) {
         String target = symptoms.target();
         String advice = symptoms.postponed().isEmpty()
-                ? "Check that the instances work, and that %s keeps up.".formatted(target)
+                ? describeOldSnapshot().orElse("Check that the instances work, and that %s keeps up.".formatted(target))
                 : "%s has postponed events, for example because of a rate limit. A shrinking backlog needs no repair."
                         .formatted(target);
         return new Finding(

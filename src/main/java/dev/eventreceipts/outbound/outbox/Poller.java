@@ -36,9 +36,9 @@ class Poller {
 
     private static final String FIRST_PENDING = """
             select due_at from event_receipts_outbox
-            where target = r.target and consumer = r.consumer and state = 'pending' and retry = %s
+            where target = r.target and consumer = r.consumer and (state = 'pending') is true and retry = %s
                 and due_at between r.bound and current_timestamp and case when %s then true end
-            order by target, consumer, state, retry, due_at limit 1""";
+            order by target, consumer, retry, due_at limit 1""";
 
     private static final String FIND_FIRST_DUE = """
             select r.kind, r.target, r.consumer, case r.kind

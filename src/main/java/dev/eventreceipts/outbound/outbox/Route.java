@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.support.web.CappedCount;
 import java.util.Map;
 
 /**
@@ -19,6 +20,13 @@ record Route(boolean retainsData, MessageState state, String target, String cons
      */
     static final String CONDITION =
             "retains_data = :retainsData and state = :state and target = :target and consumer between :consumer and :consumer";
+
+    /**
+     * Ends a query for the messages that a count may read. The subquery hides the limit from PostgreSQL, which would
+     * sort the whole backlog if it expects fewer messages than the limit.
+     */
+    static final String FROM_COUNTED = "from event_receipts_outbox where %s order by %s limit (select %s)"
+            .formatted(CONDITION, INDEX_KEY, CappedCount.LIMIT);
 
     Map<String, Object> parameters() {
         return Map.of("retainsData", retainsData, "state", state.toString(), "target", target, "consumer", consumer);

@@ -31,8 +31,8 @@ import org.springframework.util.Assert;
  * <p>There are two connection pools. Deliveries have a small dedicated one, so that slow queries cannot delay them.
  * Everything else shares the application's pool.
  *
- * <p>Every transaction that the receiver begins {@linkplain Dialect#limitIdleTime limits its idle time}, so that no
- * lock outlives a frozen or lost instance for long.
+ * <p>Every transaction that the receiver begins is read committed. It also {@linkplain Dialect#limitIdleTime limits its
+ * idle time}, so that no lock outlives a frozen or lost instance for long.
  */
 @Component
 public class Database implements AutoCloseable {

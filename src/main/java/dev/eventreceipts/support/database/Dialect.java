@@ -2,6 +2,7 @@ package dev.eventreceipts.support.database;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -31,8 +32,12 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
     /** Returns a JDBC URL whose connections time out if the database does not answer for a few seconds. */
     String withSocketTimeout(String url);
 
-    /** Creates a template whose statements fail if their commit is not known to be durable. */
-    JdbcTemplate createJdbcTemplate(DataSource dataSource);
+    /**
+     * Creates a template whose statements fail if their commit is not known to be durable.
+     *
+     * @param maxIdleTime for the transaction in which a statement is repeated after a serialization failure
+     */
+    JdbcTemplate createJdbcTemplate(DataSource dataSource, Duration maxIdleTime);
 
     /**
      * Creates a manager whose commits fail if they are not known to be durable.
@@ -40,6 +45,13 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
      * @param jdbc from {@link #createJdbcTemplate}
      */
     PlatformTransactionManager createTransactionManager(JdbcTemplate jdbc);
+
+    /**
+     * Sets the isolation level read committed and {@linkplain #limitIdleTime limits the idle time}, in one round trip.
+     * The receiver needs that level, because after it has waited for a lock, it must see what was committed meanwhile.
+     * Call this first in each transaction that the receiver begins, and never in a listener's or a caller's.
+     */
+    void beginOwnTransaction(JdbcTemplate jdbc, Duration maxIdleTime);
 
     /**
      * Makes the database roll the current transaction back if this instance stays silent for too long. Otherwise, an
@@ -64,6 +76,9 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
      * @param lockTimeout how long its statements may wait for a locked row, if the database allows concurrent writers
      */
     void beginWriting(JdbcTemplate jdbc, Duration lockTimeout);
+
+    /** Names the session or replication slot that has long kept the database from removing dead rows, if any has. */
+    Optional<String> findOldSnapshot(JdbcTemplate jdbc);
 
     /** The placeholder of a string that goes into a column of the type {@code json}. */
     String jsonPlaceholder();

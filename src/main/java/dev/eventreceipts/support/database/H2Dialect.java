@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -79,13 +80,22 @@ final class H2Dialect implements Dialect {
     }
 
     @Override
-    public JdbcTemplate createJdbcTemplate(DataSource dataSource) {
+    public JdbcTemplate createJdbcTemplate(DataSource dataSource, Duration maxIdleTime) {
         return new JdbcTemplate(dataSource);
     }
 
     @Override
     public PlatformTransactionManager createTransactionManager(JdbcTemplate jdbc) {
         return new JdbcTransactionManager(Objects.requireNonNull(jdbc.getDataSource()));
+    }
+
+    /** Does nothing, because H2 sets the isolation level only for a whole session. Its default is read committed. */
+    @Override
+    public void beginOwnTransaction(JdbcTemplate jdbc, Duration maxIdleTime) {}
+
+    @Override
+    public Optional<String> findOldSnapshot(JdbcTemplate jdbc) {
+        return Optional.empty();
     }
 
     /** Does nothing, because an embedded database has no other instance that could wait for a lock. */

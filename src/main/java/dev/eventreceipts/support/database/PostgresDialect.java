@@ -1,11 +1,11 @@
 package dev.eventreceipts.support.database;
 
 import dev.eventreceipts.support.host.InvalidSetupException;
-import java.sql.SQLWarning;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -14,7 +14,6 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.jdbc.support.SqlArrayValue;
@@ -36,7 +35,7 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     private static final String WAIT_FOR_DISK =
             "(current_setting('synchronous_commit') <> 'off' or set_config('synchronous_commit', 'on', true) <> '')";
 
-    /** Ensures that the client receives the warning that {@link StandbyCheckingTemplate} looks for. */
+    /** Ensures that the client receives the warning that {@link PostgresTemplate} looks for. */
     private static final String REPORT_WARNINGS = "(current_setting('client_min_messages') <> 'error'"
             + " or set_config('client_min_messages', 'warning', true) <> '')";
 
@@ -115,8 +114,8 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     }
 
     @Override
-    public JdbcTemplate createJdbcTemplate(DataSource dataSource) {
-        return new StandbyCheckingTemplate(dataSource);
+    public JdbcTemplate createJdbcTemplate(DataSource dataSource, Duration maxIdleTime) {
+        return new PostgresTemplate(dataSource, this, maxIdleTime);
     }
 
     /** Commits with a statement. Unlike {@code Connection.commit}, a statement has a timeout and reports warnings. */
@@ -135,6 +134,12 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
         return "commit";
     }
 
+    /** Avoids {@code Connection.setTransactionIsolation}, which changes the session that pgbouncer shares. */
+    @Override
+    public void beginOwnTransaction(JdbcTemplate jdbc, Duration maxIdleTime) {
+        jdbc.execute("set transaction isolation level read committed; " + idleLimitSql(maxIdleTime));
+    }
+
     /**
      * Sets the idle timeout and, on Linux, the TCP timeout. The TCP timeout is needed because a server that cannot send
      * the rest of a large result does not count as idle. On other systems, setting it would log a complaint for each
@@ -143,9 +148,36 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
      */
     @Override
     public void limitIdleTime(JdbcTemplate jdbc, Duration limit) {
+        jdbc.execute(idleLimitSql(limit));
+    }
+
+    private String idleLimitSql(Duration limit) {
         long millis = Math.min(limit.toMillis(), Integer.MAX_VALUE);
-        jdbc.execute("set local idle_in_transaction_session_timeout = " + millis
-                + (isOnLinux ? "; set local tcp_user_timeout = " + millis : ""));
+        return "set local idle_in_transaction_session_timeout = " + millis
+                + (isOnLinux ? "; set local tcp_user_timeout = " + millis : "");
+    }
+
+    /**
+     * A snapshot is old after five minutes or 10,000 transactions. The second limit is needed because an ordinary role
+     * cannot see when another role's transaction began. The snapshot of a vacuum keeps no rows, and a recent
+     * transaction only inherits the age of an older one.
+     */
+    @Override
+    public Optional<String> findOldSnapshot(JdbcTemplate jdbc) {
+        String sql = """
+                select holder from (
+                    select format('the process %s (%s)', pid, concat_ws(', ', 'user ' || usename, nullif(application_name, ''))),
+                        greatest(age(backend_xmin), age(backend_xid)), xact_start
+                    from pg_stat_activity
+                    where (datname = current_database() or datname is null) and usename is not null
+                        and pid not in (select pid from pg_stat_progress_vacuum)
+                        and (xact_start > now() - interval '1 minute') is not true
+                    union all
+                    select 'the replication slot ' || slot_name, age(xmin), null from pg_replication_slots
+                ) snapshots (holder, age, since)
+                where age >= 10000 or (age > 0 and since < now() - interval '5 minutes')
+                order by age desc, since limit 1""";
+        return jdbc.query(sql, (row, number) -> row.getString(1)).stream().findFirst();
     }
 
     @Override
@@ -272,32 +304,5 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
                 UUID.class,
                 SqlValues.ids(ranges.stream().map(KeyRange::lowest).toList()),
                 SqlValues.ids(ranges.stream().map(KeyRange::highest).toList()));
-    }
-
-    /**
-     * If a commit waits for a standby and is cancelled, PostgreSQL reports success with a warning. A failover would
-     * lose that commit: in a test, 243 of 2,130 acknowledged events. So this template turns the warning into a failure.
-     */
-    private static final class StandbyCheckingTemplate extends JdbcTemplate {
-
-        /**
-         * The SQL state of the warning that no standby has confirmed a commit. The receiver's statements cause no other
-         * warning, and a notice has a different state.
-         */
-        private static final String WARNING = "01000";
-
-        StandbyCheckingTemplate(DataSource dataSource) {
-            super(dataSource);
-            setIgnoreWarnings(false);
-        }
-
-        @Override
-        protected void handleWarnings(@Nullable SQLWarning first) {
-            for (SQLWarning warning = first; warning != null; warning = warning.getNextWarning()) {
-                if (WARNING.equals(warning.getSQLState())) {
-                    throw new DataAccessResourceFailureException("No standby has confirmed the commit", warning);
-                }
-            }
-        }
     }
 }

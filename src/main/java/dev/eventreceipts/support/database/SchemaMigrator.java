@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
@@ -45,6 +46,10 @@ final class SchemaMigrator {
 
     private static final String FOLDER = "dev/eventreceipts/support/database/";
     private static final String INSUFFICIENT_PRIVILEGE = "42501";
+
+    /** The SQL states of PostgreSQL and H2 for a table that exists already. */
+    private static final Set<String> DUPLICATE_TABLE = Set.of("42P07", "42S01");
+
     private static final int LOCK_WAIT_SECONDS = 10;
     private static final Duration PAUSE_AFTER_LOCK_TIMEOUT = Duration.ofSeconds(3);
 
@@ -64,6 +69,7 @@ final class SchemaMigrator {
                 .baselineOnMigrate(true) // The schema may have the application's tables already.
                 .baselineVersion("0");
         if (isPostgres) {
+            requireSchema(new JdbcTemplate(dataSource));
             checkForOtherLedgers(new JdbcTemplate(dataSource));
             // "create index concurrently" waits for all transactions, so Flyway must not hold its lock in one.
             flyway.configuration(Map.of("flyway.postgresql.transactional.lock", "false"))
@@ -93,7 +99,47 @@ final class SchemaMigrator {
                                 + " with currentSchema in spring.datasource.url. Never use a schema that Supabase or"
                                 + " PostgREST exposes, because its readers would get payloads and the console's sessions.");
             }
+            if (DUPLICATE_TABLE.contains(sqlState(e))) {
+                throw new InvalidSetupException(
+                        "The tables of Event Receipts exist, but " + HISTORY
+                                + " does not list the migration that created them.",
+                        "Replace the table " + HISTORY + " with the one from the database or backup that the other"
+                                + " tables came from. If you need none of their events, drop all tables whose names"
+                                + " begin with event_receipts_ instead.");
+            }
             throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
+        }
+        if (isPostgres) {
+            requireGrants(new JdbcTemplate(dataSource));
+        }
+    }
+
+    /** PostgreSQL silently leaves a schema out of the search path if the user may not use it. */
+    private static void requireSchema(JdbcTemplate jdbc) {
+        if (jdbc.queryForObject("select current_schema", String.class) == null) {
+            throw new InvalidSetupException(
+                    "The search path (%s) has no schema that exists and that the database user may use."
+                            .formatted(jdbc.queryForObject("show search_path", String.class)),
+                    "Create the schema, correct currentSchema in spring.datasource.url, or run: grant usage on schema … to …");
+        }
+    }
+
+    /** Checks all tables now, because some privileges are first needed weeks later, for example by retention. */
+    private static void requireGrants(JdbcTemplate jdbc) {
+        String select = """
+                select distinct format('%I.%I', nspname, relname)
+                from pg_class c join pg_namespace n on n.oid = relnamespace,
+                    unnest(array['select', 'insert', 'update', 'delete']) privilege
+                where nspname = current_schema and relkind in ('r', 'p') and relname ~ '^event_receipts_[a-z_]+$'
+                    and relname <> ? and not has_table_privilege(c.oid, privilege)
+                order by 1""";
+        List<String> tables = jdbc.queryForList(select, String.class, HISTORY);
+        if (!tables.isEmpty()) {
+            String user = jdbc.queryForObject("select quote_ident(current_user)", String.class);
+            throw new InvalidSetupException(
+                    "The database user %s lacks privileges on tables of Event Receipts.".formatted(user),
+                    "Run this as their owner: grant select, insert, update, delete on %s to %s"
+                            .formatted(String.join(", ", tables), user));
         }
     }
 

@@ -34,7 +34,7 @@ public final class SqlWriter {
     public SqlWriter(Dialect dialect, DataSource dataSource, Duration maxIdleTime) {
         this.dialect = dialect;
         this.maxIdleTime = maxIdleTime;
-        this.jdbc = dialect.createJdbcTemplate(dataSource);
+        this.jdbc = dialect.createJdbcTemplate(dataSource, maxIdleTime);
         this.client = JdbcClient.create(jdbc);
         this.transactions = new TransactionTemplate(dialect.createTransactionManager(jdbc));
     }
@@ -79,7 +79,9 @@ public final class SqlWriter {
 
     private <T> T inNewTransaction(Supplier<T> work) {
         return transactions.execute(status -> {
-            dialect.limitIdleTime(jdbc, maxIdleTime);
+            if (status.isNewTransaction()) {
+                dialect.beginOwnTransaction(jdbc, maxIdleTime);
+            }
             return work.get();
         });
     }

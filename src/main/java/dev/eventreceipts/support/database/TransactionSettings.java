@@ -9,9 +9,9 @@ import org.springframework.orm.jpa.vendor.HibernateJpaDialect;
 import org.springframework.transaction.TransactionDefinition;
 
 /**
- * Limits the idle time of all transactions of the receiver's own transaction manager, including those that a repository
- * begins. The read-only transactions of repositories also {@linkplain Dialect#useCustomPlans use custom plans}. A
- * {@code TransactionExecutionListener} would leave the transaction open if the statement fails.
+ * Applies {@link Dialect#beginOwnTransaction} to all transactions of the receiver's own transaction manager, including
+ * those that a repository begins. The read-only transactions of repositories also {@linkplain Dialect#useCustomPlans
+ * use custom plans}. A {@code TransactionExecutionListener} would leave the transaction open if the statement fails.
  */
 @SuppressWarnings("serial")
 final class TransactionSettings extends HibernateJpaDialect {
@@ -20,6 +20,8 @@ final class TransactionSettings extends HibernateJpaDialect {
 
     TransactionSettings(Dialect dialect) {
         this.dialect = dialect;
+        // Never marks a connection as read-only, because the application may send such connections to a replica.
+        setPrepareConnection(false);
     }
 
     @Override
@@ -27,7 +29,7 @@ final class TransactionSettings extends HibernateJpaDialect {
         Object transaction = super.beginTransaction(entityManager, definition);
         entityManager.unwrap(Session.class).doWork(connection -> {
             var jdbc = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
-            dialect.limitIdleTime(jdbc, Database.MAX_IDLE_TIME);
+            dialect.beginOwnTransaction(jdbc, Database.MAX_IDLE_TIME);
             if (definition.isReadOnly()) {
                 dialect.useCustomPlans(jdbc);
             }

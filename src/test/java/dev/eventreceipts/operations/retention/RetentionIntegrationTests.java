@@ -13,6 +13,7 @@ import dev.eventreceipts.operations.replay.DismissalService;
 import dev.eventreceipts.operations.retention.Retention.Result;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import dev.eventreceipts.outbound.outbox.MessageRetention;
+import dev.eventreceipts.outbound.outbox.OutboxMessage.PastAttempt;
 import dev.eventreceipts.support.audit.AuditRetention;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
@@ -34,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -49,6 +51,7 @@ import org.springframework.scheduling.config.TriggerTask;
 import org.springframework.scheduling.support.SimpleTriggerContext;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.util.ReflectionTestUtils;
+import tools.jackson.databind.json.JsonMapper;
 
 /** What is removed when, on both databases. */
 class RetentionIntegrationTests {
@@ -218,13 +221,14 @@ class RetentionIntegrationTests {
             String receipt =
                     receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
             jdbc.update(
-                    "insert into event_receipts_outbox (receipt, consumer, target, state, history) values (?, 'orders-projection@1', 'billing', 'uncertain', '[]')",
-                    jdbc.queryForObject("select id from event_receipts_receipt", UUID.class));
+                    "insert into event_receipts_outbox (receipt, consumer, target, state, history) values (?, 'orders-projection@1', 'billing', 'uncertain', ?)",
+                    jdbc.queryForObject("select id from event_receipts_receipt", UUID.class),
+                    historyWith("", "\"paid\" is unknown"));
             removeAfter(11);
             removeAfter(11);
             assertThat(receiver.get(receipt).at("/event/data/status")).isEqualTo("paid");
             assertThat(jdbc.queryForObject("select history from event_receipts_outbox", String.class))
-                    .isEqualTo("[]");
+                    .contains("is unknown");
 
             jdbc.update("update event_receipts_outbox set state = 'confirmed'");
             removeAfter(11);
@@ -233,6 +237,30 @@ class RetentionIntegrationTests {
             assertThat(jdbc.queryForObject("select history from event_receipts_outbox", String.class))
                     .isNull();
             jdbc.update("delete from event_receipts_outbox");
+        }
+
+        @Test
+        void historyWithoutAnAnswerIsNotRewritten() {
+            String receipt =
+                    receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
+            jdbc.update(
+                    "insert into event_receipts_outbox (receipt, consumer, target, state, history) values (?, 'orders-projection@1', 'billing', 'confirmed', ?)",
+                    jdbc.queryForObject("select id from event_receipts_receipt", UUID.class),
+                    historyWith("", ""));
+
+            removeAfter(11);
+
+            assertThat(receiver.get(receipt).at("/event/dataRemoved")).isEqualTo("true");
+            assertThat(jdbc.queryForObject("select history from event_receipts_outbox", String.class))
+                    .isEqualTo(historyWith("", ""));
+            jdbc.update("delete from event_receipts_outbox");
+        }
+
+        private static String historyWith(String... answers) {
+            return JsonMapper.shared()
+                    .writeValueAsString(Stream.of(answers)
+                            .map(answer -> new PastAttempt(Instant.EPOCH, 1L, false, null, "status 500", answer))
+                            .toList());
         }
 
         @Test

@@ -3,6 +3,7 @@ package dev.eventreceipts.support.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.eventreceipts.OnH2;
 import dev.eventreceipts.PostgresServer;
@@ -14,15 +15,18 @@ import java.nio.file.Path;
 import java.util.List;
 import javax.sql.DataSource;
 import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.Driver;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 import org.springframework.mock.env.MockEnvironment;
 
-/** Startup on a database that another build has migrated. */
+/** Startup on a database that another build or another user has migrated. */
 class MigrationHistoryIntegrationTests {
 
     @TempDir
@@ -64,6 +68,56 @@ class MigrationHistoryIntegrationTests {
         assertThatNoException().isThrownBy(() -> SchemaMigrator.run(database, engine, new MockEnvironment()));
 
         assertThat(readTablesAndHistory(database)).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"postgresql, drop table", "postgresql, delete from", "h2, drop table"})
+    void tablesWithoutTheirHistoryAreExplained(String engine, String removal) {
+        DataSource database = newDatabase(engine);
+        SchemaMigrator.run(database, engine, new MockEnvironment());
+        new JdbcTemplate(database).execute(removal + " \"event_receipts_history\"");
+
+        assertThatException()
+                .isThrownBy(() -> SchemaMigrator.run(database, engine, new MockEnvironment()))
+                .isInstanceOf(InvalidSetupException.class)
+                .withMessageContaining("Replace the table event_receipts_history");
+    }
+
+    @Test
+    void missingGrantsAreExplainedWithTheStatementThatAddsThem() {
+        String url = PostgresServer.newDatabase();
+        PostgresServer.execute(url, """
+                create user without_delete password 'secret';
+                create schema shop;
+                grant usage on schema shop to without_delete;
+                alter default privileges in schema shop grant select, insert, update on tables to without_delete""");
+
+        var failure = catchThrowableOfType(InvalidSetupException.class, () -> migrateFor("without_delete", url));
+
+        assertThat(failure).hasMessageContainingAll("without_delete lacks privileges", "shop.event_receipts_outbox");
+        PostgresServer.execute(url, failure.fix().substring(failure.fix().indexOf("grant ")));
+        assertThatNoException().isThrownBy(() -> migrateFor("without_delete", url));
+    }
+
+    @Test
+    void schemaThatTheUserMayNotUseIsExplained() {
+        String url = PostgresServer.newDatabase();
+        PostgresServer.execute(url, "create user without_usage password 'secret'; create schema shop");
+
+        assertThatException()
+                .isThrownBy(() -> migrateFor("without_usage", url))
+                .isInstanceOf(InvalidSetupException.class)
+                .withMessageContainingAll("(shop)", "grant usage on schema");
+    }
+
+    private static void migrateFor(String user, String url) {
+        SchemaMigrator.run(
+                new SimpleDriverDataSource(
+                        new Driver(), url.replaceFirst("\\?.*", "") + "?currentSchema=shop", user, "secret"),
+                "postgresql",
+                new MockEnvironment()
+                        .withProperty("spring.flyway.user", "postgres")
+                        .withProperty("spring.flyway.password", "postgres"));
     }
 
     private static DriverManagerDataSource newDatabase(String engine) {

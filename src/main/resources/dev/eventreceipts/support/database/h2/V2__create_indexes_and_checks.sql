@@ -6,7 +6,7 @@ create index event_receipts_rejection_by_subject on event_receipts_rejection (su
 -- Finds the oldest events of unhandled types for retention.
 create index event_receipts_rejection_by_unhandled on event_receipts_rejection (unhandled, first_seen_at);
 
-create index event_receipts_outbox_by_due on event_receipts_outbox (target, consumer, state, retry, due_at);
+create index event_receipts_outbox_by_due on event_receipts_outbox (target, consumer, retry, due_at);
 create index event_receipts_outbox_by_lease on event_receipts_outbox (target, state, retry, due_at);
 create index event_receipts_outbox_by_failure on event_receipts_outbox (target, failed_at);
 create index event_receipts_outbox_by_first_failure on event_receipts_outbox (consumer, first_failed_at);

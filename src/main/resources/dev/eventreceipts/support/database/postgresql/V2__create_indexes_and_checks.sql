@@ -9,8 +9,10 @@ create index event_receipts_rejection_by_subject on event_receipts_rejection (le
 -- Finds the oldest events of unhandled types for retention.
 create index event_receipts_rejection_by_unhandled on event_receipts_rejection (unhandled, first_seen_at) where unhandled;
 
--- The two queues of each consumer, and the leases of each target.
-create index event_receipts_outbox_by_due on event_receipts_outbox (target, consumer, retry, due_at) where state = 'pending';
+-- The two queues of each consumer, and the leases of each target. Statements that read a queue repeat the "is true",
+-- which no other index can serve. With state = 'pending' and statistics from before an outage, PostgreSQL would choose
+-- outbox_by_state, and sort the whole backlog for each poll.
+create index event_receipts_outbox_by_due on event_receipts_outbox (target, consumer, retry, due_at) where (state = 'pending') is true;
 create index event_receipts_outbox_by_lease on event_receipts_outbox (target, retry, due_at) where state = 'sending';
 
 -- A message that is delivered at its first attempt never enters these indexes.

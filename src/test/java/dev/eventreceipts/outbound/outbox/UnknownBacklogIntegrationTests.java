@@ -1,0 +1,201 @@
+package dev.eventreceipts.outbound.outbox;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.outbound.outbox.LeaseQuota.Queue;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.web.CappedCount;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/**
+ * The outbox's statements read a bounded number of rows during an outage, whose backlog has grown since PostgreSQL last
+ * vacuumed and analyzed the table. The planner then expects no unfinished message, so every index looks equally good.
+ */
+@Tag("large")
+@Tag("plan")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class UnknownBacklogIntegrationTests {
+
+    private static final UUID KEY = new UUID(0, 2);
+    private static final Route LARGE = new Route(false, MessageState.PENDING, "billing", "billing@1");
+    private static final Route SMALL = new Route(false, MessageState.PENDING, "billing", "small@1");
+    private static final int ONE_COUNT = CappedCount.LIMIT + 10_000;
+
+    private static String url;
+    private static RunningReceiver running;
+    private static JdbcClient jdbc;
+
+    @BeforeAll
+    static void fill() throws IOException {
+        url = PostgresServer.newDatabase();
+        var contracts = new ContractDirectory(); // The targets do not exist, so no worker changes the backlog.
+        contracts.write("billing", "{ id: billing@1, types: [billing], deliver-to: billing }");
+        contracts.write("stock", "{ id: stock@1, types: [stock], deliver-to: stock }");
+        running = RunningReceiver.start(url, "--event-receipts.contracts=" + contracts.path());
+        List.of("Metrics", "IncidentWatcher", "MessageRouter").forEach(running::cancelTasksOf);
+        jdbc = running.bean(JdbcClient.class);
+        PostgresServer.execute(url, """
+                alter table event_receipts_outbox set (autovacuum_enabled = false);
+                insert into event_receipts_sequencer values ('stock@1');
+                insert into event_receipts_outbox (receipt, target, consumer, state, outcome, due_at, changed_at, ordering_key, order_mode, version)
+                select md5(n::text)::uuid, name, name || '@1', 'confirmed', 'CONFIRMED', null, now() - interval '1 day' - n * interval '1 s',
+                    case name when 'stock' then lpad(to_hex(n % 1000), 32, '0')::uuid end, case name when 'stock' then 'STRICT' end, -n
+                from generate_series(1, 360000) n, lateral (select case n % 17 when 0 then 'stock' when 1 then 'billing' else 'mail' end as name) target""");
+        PostgresServer.execute(url, "vacuum analyze event_receipts_outbox");
+    }
+
+    @AfterAll
+    static void stop() {
+        running.close();
+    }
+
+    @TestFactory
+    @Order(1)
+    Stream<DynamicTest> routesAreFoundWithoutReadingTheBeginningOfABacklog() {
+        jdbc.sql("""
+                insert into event_receipts_outbox (receipt, target, consumer)
+                select md5('first' || n)::uuid, 'billing', 'billing@1' from generate_series(1, 5000) n""").update();
+        var routes = running.bean(MessageRouter.class);
+        return Stream.of(query("findRoutes", 100, () -> routes.findRoutes(MessageState.UNFINISHED)));
+    }
+
+    @TestFactory
+    @Order(2)
+    Stream<DynamicTest> statementsAreBoundedWhileTheStatisticsKnowNoBacklog() throws IOException {
+        PostgresServer.execute(url, new ClassPathResource("fill-unknown-backlog.sql").getContentAsString(UTF_8));
+        return Stream.concat(queries(), updates());
+    }
+
+    @TestFactory
+    @Order(3)
+    Stream<DynamicTest> statementsAreBoundedWhileTheBacklogIsAnalyzedButNotVacuumed() {
+        jdbc.sql("analyze event_receipts_outbox").update();
+        return Stream.concat(queries(), updates());
+    }
+
+    private static Stream<DynamicTest> queries() {
+        var queries = running.bean(MessageQueries.class);
+        var routes = running.bean(MessageRouter.class);
+        var results = running.bean(ConsumerResultQueries.class);
+        Instant now = Instant.now();
+        return Stream.of(
+                query("findRoutes", 2_000, () -> routes.findRoutes(MessageState.UNFINISHED)),
+                query(
+                        "poll",
+                        2_000,
+                        () -> assertThat(running.bean(Poller.class).poll(List.of("billing", "stock")))
+                                .hasSize(2)),
+                query("findGroups", 2_000, () -> queries.findGroups(MessageState.UNFINISHED)),
+                query("countWaiting", 100, () -> queries.countWaiting(KEY)),
+                query("count of a large route", ONE_COUNT, () -> queries.count(LARGE)),
+                query("count of a small route", 100, () -> queries.count(SMALL)),
+                query("count of a target", ONE_COUNT, () -> queries.count("billing", MessageState.UNFINISHED)),
+                query("countWaitingSince of many", ONE_COUNT, () -> results.countWaitingSince("billing@1", now)),
+                query("countWaitingSince of few", 2_000, () -> results.countWaitingSince("small@1", now)),
+                query("findCausesWithoutTarget", ONE_COUNT + 40_500, routes::findCausesWithoutTarget),
+                query("countFailures", 35_000, queries::countFailures),
+                query("findLastFailures", 2_000, () -> queries.findLastFailures("billing")),
+                query("findLastSuccess", 100, () -> results.findLastSuccess("billing@1")),
+                query(
+                        "findFailuresAfter",
+                        5_000,
+                        () -> results.findFailuresAfter("stock@1", "stock", Instant.EPOCH, 5)),
+                query(
+                        "findOverdue without order",
+                        5_000,
+                        () -> queries.findOverdue("billing", List.of("billing@1"), now)),
+                query("findOverdue with order", 5_000, () -> queries.findOverdue("stock", List.of("stock@1"), now)),
+                query("findFirstDue", 2_000, () -> queries.findFirstDue("billing", List.of("billing@1"))));
+    }
+
+    private static Stream<DynamicTest> updates() {
+        var updates = running.bean(MessageUpdater.class);
+        var sequencer = running.bean(Sequencer.class);
+        Map<String, Instant> bounds = Map.of("billing@1", Instant.EPOCH);
+        return Stream.of(
+                update("requestCheck", 100, () -> updates.requestCheck(KEY)),
+                update(
+                        "lease",
+                        100,
+                        () -> assertThat(updates.lease(
+                                        UUID.randomUUID(), Duration.ZERO, "billing", bounds, Queue.NEW, 16))
+                                .hasSize(16)),
+                update(
+                        "move",
+                        2_000,
+                        () -> assertThat(updates.move(LARGE, "other", 100)).isEqualTo(100)),
+                update(
+                        "skipBackoff",
+                        2_000,
+                        () -> assertThat(updates.skipBackoff("billing", "billing@1", Duration.ZERO, null, 100))
+                                .isEqualTo(100)),
+                update(
+                        "skipBackoff after a resume",
+                        2_000,
+                        () -> assertThat(updates.skipBackoff(
+                                        "billing", "billing@1", Duration.ofSeconds(5), Instant.now(), 100))
+                                .isEqualTo(100)),
+                // A full batch makes the Sequencer also search for the latest checks and for due retries.
+                update(
+                        "advance",
+                        10_000,
+                        () -> assertThat(sequencer
+                                        .advance("stock@1", Instant.EPOCH)
+                                        .hasMore())
+                                .isTrue()));
+    }
+
+    private static DynamicTest update(String name, long maxRows, Runnable statements) {
+        return query(name, maxRows, () -> {
+            running.bean(Database.class).joinAsWriter();
+            statements.run();
+        });
+    }
+
+    private static DynamicTest query(String name, long maxRows, Runnable statements) {
+        return dynamicTest(
+                name,
+                () -> running.bean(TransactionTemplate.class).executeWithoutResult(transaction -> {
+                    transaction.setRollbackOnly();
+                    // The transaction's counters would not include the rows that parallel workers read.
+                    jdbc.sql("set local max_parallel_workers_per_gather = 0").update();
+                    long before = countRowsRead();
+
+                    statements.run();
+
+                    assertThat(countRowsRead() - before)
+                            .as("rows read by " + name)
+                            .isBetween(1L, maxRows);
+                }));
+    }
+
+    /** Adds up the scanned rows of the outbox, and the entries that were read from its indexes. */
+    private static long countRowsRead() {
+        return jdbc.sql(
+                        "select sum(pg_stat_get_xact_tuples_returned(oid)) from pg_class where relname ^@ 'event_receipts_outbox'")
+                .query(Long.class)
+                .single();
+    }
+}
