@@ -5,11 +5,11 @@ insert into event_receipts_outbox (receipt, target, consumer, due_at, changed_at
 select md5('new' || n)::uuid, 'billing', case when n % 20000 = 0 then 'small@1' else 'billing@1' end, at, at
 from generate_series(1, 200000) n, lateral (select now() - interval '1 hour' + n * interval '1 ms' as at) arrival;
 
--- Its retries are in their backoff, and half of them were postponed.
+-- Its retries are in their backoff, and the later half was postponed.
 insert into event_receipts_outbox
     (receipt, target, consumer, retry, attempts, due_at, failed_at, first_failed_at, result, result_code)
 select md5('retry' || n)::uuid, 'billing', 'billing@1', true, 1, at + interval '1 day', at, at,
-    case n % 2 when 0 then 'status 429' else 'status 503' end, case n % 2 when 0 then 'postponed' end
+    case when n > 15000 then 'status 429' else 'status 503' end, case when n > 15000 then 'postponed' end
 from generate_series(1, 30000) n, lateral (select now() - interval '1 hour' + n * interval '1 ms' as at) failure;
 
 -- The consumer stock@1 has 1,000 keys with 40 waiting messages each, which the Sequencer has yet to check.

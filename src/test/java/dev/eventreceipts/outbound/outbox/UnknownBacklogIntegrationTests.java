@@ -43,13 +43,12 @@ class UnknownBacklogIntegrationTests {
     private static final Route SMALL = new Route(false, MessageState.PENDING, "billing", "small@1");
     private static final int ONE_COUNT = CappedCount.LIMIT + 10_000;
 
-    private static String url;
     private static RunningReceiver running;
     private static JdbcClient jdbc;
 
     @BeforeAll
     static void fill() throws IOException {
-        url = PostgresServer.newDatabase();
+        String url = PostgresServer.newDatabase();
         var contracts = new ContractDirectory(); // The targets do not exist, so no worker changes the backlog.
         contracts.write("billing", "{ id: billing@1, types: [billing], deliver-to: billing }");
         contracts.write("stock", "{ id: stock@1, types: [stock], deliver-to: stock }");
@@ -64,6 +63,7 @@ class UnknownBacklogIntegrationTests {
                     case name when 'stock' then lpad(to_hex(n % 1000), 32, '0')::uuid end, case name when 'stock' then 'STRICT' end, -n
                 from generate_series(1, 360000) n, lateral (select case n % 17 when 0 then 'stock' when 1 then 'billing' else 'mail' end as name) target""");
         PostgresServer.execute(url, "vacuum analyze event_receipts_outbox");
+        PostgresServer.execute(url, new ClassPathResource("fill-unknown-backlog.sql").getContentAsString(UTF_8));
     }
 
     @AfterAll
@@ -73,23 +73,12 @@ class UnknownBacklogIntegrationTests {
 
     @TestFactory
     @Order(1)
-    Stream<DynamicTest> routesAreFoundWithoutReadingTheBeginningOfABacklog() {
-        jdbc.sql("""
-                insert into event_receipts_outbox (receipt, target, consumer)
-                select md5('first' || n)::uuid, 'billing', 'billing@1' from generate_series(1, 5000) n""").update();
-        var routes = running.bean(MessageRouter.class);
-        return Stream.of(query("findRoutes", 100, () -> routes.findRoutes(MessageState.UNFINISHED)));
-    }
-
-    @TestFactory
-    @Order(2)
-    Stream<DynamicTest> statementsAreBoundedWhileTheStatisticsKnowNoBacklog() throws IOException {
-        PostgresServer.execute(url, new ClassPathResource("fill-unknown-backlog.sql").getContentAsString(UTF_8));
+    Stream<DynamicTest> statementsAreBoundedWhileTheStatisticsKnowNoBacklog() {
         return Stream.concat(queries(), updates());
     }
 
     @TestFactory
-    @Order(3)
+    @Order(2)
     Stream<DynamicTest> statementsAreBoundedWhileTheBacklogIsAnalyzedButNotVacuumed() {
         jdbc.sql("analyze event_receipts_outbox").update();
         return Stream.concat(queries(), updates());

@@ -20,6 +20,8 @@ create index event_receipts_outbox_by_result on event_receipts_outbox (target, c
     include (result_code) where failed_at is not null;
 create index event_receipts_outbox_by_code on event_receipts_outbox (consumer, result_code, changed_at, receipt)
     where result_code is not null;
+-- Pages list a target's last attempts including the postponed ones, while incidents must skip any number of those.
+create index event_receipts_outbox_by_last_attempt on event_receipts_outbox (target, failed_at) where failed_at is not null;
 create index event_receipts_outbox_by_failure on event_receipts_outbox (target, failed_at)
     where failed_at is not null and result_code is distinct from 'postponed';
 create index event_receipts_outbox_by_first_failure on event_receipts_outbox (consumer, first_failed_at)
