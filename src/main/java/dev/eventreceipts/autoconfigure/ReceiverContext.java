@@ -416,7 +416,7 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
         @Override
         public String getRequestURI() {
             String uri = getDispatcherType() == DispatcherType.ERROR ? contextPath + "/error" : requestUri;
-            String withoutSlash = uri.endsWith("/") ? uri.substring(0, uri.length() - 1) : uri;
+            String withoutSlash = uri.endsWith("/") && !uri.endsWith("//") ? uri.substring(0, uri.length() - 1) : uri;
             return withoutSlash.equals(contextPath) ? contextPath + "/" : withoutSlash;
         }
     }

@@ -218,7 +218,9 @@ public class TrafficCounter implements AutoCloseable {
         }
         try {
             transactions.executeWithoutResult(status -> {
-                dialect.beginOwnTransaction(jdbc, Database.MAX_IDLE_TIME);
+                if (status.isNewTransaction()) {
+                    dialect.beginOwnTransaction(jdbc, Database.MAX_IDLE_TIME);
+                }
                 insertMissingKinds(jdbc, takenCounts); // A database failover may have lost a row inserted earlier.
                 takenCounts.forEach(this::addToKind);
                 if (!takenMinutes.isEmpty()) {

@@ -1,6 +1,7 @@
 package dev.eventreceipts.support.database;
 
 import dev.eventreceipts.support.host.InvalidSetupException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -137,7 +138,12 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     /** Avoids {@code Connection.setTransactionIsolation}, which changes the session that pgbouncer shares. */
     @Override
     public void beginOwnTransaction(JdbcTemplate jdbc, Duration maxIdleTime) {
-        jdbc.execute("set transaction isolation level read committed; " + idleLimitSql(maxIdleTime));
+        jdbc.execute((Statement statement) -> {
+            // Without auto-commit, HikariCP leaves its init SQL and its test query uncommitted, and the level cannot
+            // change after a query. Otherwise, the driver sends nothing for this commit.
+            statement.getConnection().commit();
+            return statement.execute("set transaction isolation level read committed; " + idleLimitSql(maxIdleTime));
+        });
     }
 
     /**

@@ -114,11 +114,18 @@ final class SchemaMigrator {
         }
     }
 
-    /** PostgreSQL silently leaves a schema out of the search path if the user may not use it. */
+    /**
+     * PostgreSQL silently leaves a schema out of the search path if the user may not use it, so our tables would be
+     * created in the next one.
+     */
     private static void requireSchema(JdbcTemplate jdbc) {
-        if (jdbc.queryForObject("select current_schema", String.class) == null) {
+        String isUnusable = """
+                select current_schema is null or exists (select 1 from pg_namespace
+                    where nspname = btrim(split_part(current_setting('search_path'), ',', 1), '" ')
+                        and not has_schema_privilege(oid, 'usage'))""";
+        if (Boolean.TRUE.equals(jdbc.queryForObject(isUnusable, Boolean.class))) {
             throw new InvalidSetupException(
-                    "The search path (%s) has no schema that exists and that the database user may use."
+                    "The first schema of the search path (%s) does not exist, or the database user may not use it."
                             .formatted(jdbc.queryForObject("show search_path", String.class)),
                     "Create the schema, correct currentSchema in spring.datasource.url, or run: grant usage on schema … to …");
         }

@@ -39,6 +39,7 @@ import org.springframework.security.web.firewall.HttpFirewall;
 import org.springframework.security.web.firewall.StrictHttpFirewall;
 import org.springframework.security.web.savedrequest.CookieRequestCache;
 import org.springframework.security.web.savedrequest.SavedRequest;
+import org.springframework.security.web.util.UrlUtils;
 import org.springframework.security.web.util.matcher.AnyRequestMatcher;
 
 /**
@@ -48,6 +49,9 @@ import org.springframework.security.web.util.matcher.AnyRequestMatcher;
 @Configuration(proxyBeanMethods = false)
 @EnableWebSecurity
 class SecurityConfiguration {
+
+    /** In Base64, a longer URL would exceed the 4 KB that browsers allow for a cookie. */
+    private static final int MAX_URL_IN_COOKIE = 3_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(SecurityConfiguration.class);
 
@@ -86,7 +90,8 @@ class SecurityConfiguration {
                 }
             }
         };
-        pageBeforeLogin.setRequestMatcher(request -> request.getMethod().equals("GET"));
+        pageBeforeLogin.setRequestMatcher(request -> request.getMethod().equals("GET")
+                && UrlUtils.buildFullRequestUrl(request).length() <= MAX_URL_IN_COOKIE);
         SavedRequestAwareAuthenticationSuccessHandler backToPage = new SavedRequestAwareAuthenticationSuccessHandler();
         backToPage.setRequestCache(pageBeforeLogin);
         backToPage.setDefaultTargetUrl("/console");

@@ -107,13 +107,13 @@ class MigrationHistoryIntegrationTests {
         assertThatException()
                 .isThrownBy(() -> migrateFor("without_usage", url))
                 .isInstanceOf(InvalidSetupException.class)
-                .withMessageContainingAll("(shop)", "grant usage on schema");
+                .withMessageContainingAll("(shop,public)", "grant usage on schema");
     }
 
     private static void migrateFor(String user, String url) {
         SchemaMigrator.run(
                 new SimpleDriverDataSource(
-                        new Driver(), url.replaceFirst("\\?.*", "") + "?currentSchema=shop", user, "secret"),
+                        new Driver(), url.replaceFirst("\\?.*", "") + "?currentSchema=shop,public", user, "secret"),
                 "postgresql",
                 new MockEnvironment()
                         .withProperty("spring.flyway.user", "postgres")

@@ -126,6 +126,25 @@ class SharedDatabaseIntegrationTests {
     }
 
     @Test
+    void transactionBeginsAlthoughThePoolHasLeftAQueryUncommitted() {
+        try (var manual = new HikariDataSource()) {
+            manual.setJdbcUrl(pool.getJdbcUrl());
+            manual.setUsername(pool.getUsername());
+            manual.setPassword(pool.getPassword());
+            manual.setMaximumPoolSize(1);
+            manual.setAutoCommit(false);
+            manual.setConnectionInitSql("select 1");
+            var lazy = new LazyConnectionDataSourceProxy(manual);
+            var jdbc = new JdbcTemplate(lazy);
+
+            new TransactionTemplate(new JdbcTransactionManager(lazy)).executeWithoutResult(status -> {
+                database.dialect().beginOwnTransaction(jdbc, TIMEOUT);
+                assertThat(jdbc.queryForObject(LEVEL, String.class)).isEqualTo("read committed");
+            });
+        }
+    }
+
+    @Test
     void everyKindOfOwnTransactionIsReadCommitted() {
         JdbcTemplate shared = database.shared().jdbc();
         SqlWriter deliveries = database.deliveries();

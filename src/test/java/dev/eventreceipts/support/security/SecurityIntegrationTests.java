@@ -262,7 +262,14 @@ class SecurityIntegrationTests {
 
         /** A proxy that publishes only the producers' paths passes all of these on. */
         @ParameterizedTest
-        @CsvSource({"/events, 405", "/events/, 405", "/webhooks/, 404", "/%65vents, 400", "/webho%6Fks/github, 400"})
+        @CsvSource({
+            "/events, 405",
+            "/events/, 405",
+            "/events//, 400",
+            "/webhooks/, 404",
+            "/%65vents, 400",
+            "/webho%6Fks/github, 400"
+        })
         void producersPathsDoNotRevealWhetherAPasswordIsCorrect(String path, int status) {
             assertThat(List.of(ada, stranger, stranger.as(basic("ada", "guess"))))
                     .map(client -> client.withoutValidation().get(path).status())
@@ -277,6 +284,11 @@ class SecurityIntegrationTests {
             assertThat(post(ada, path, "--a--", "Content-Type", "Multipart/form-data; boundary=a")
                             .status())
                     .isEqualTo(415);
+        }
+
+        @Test
+        void pageWhoseAddressDoesNotFitACookieLeadsToTheLogin() {
+            assertThat(stranger.get("/console?a=" + "1".repeat(7_000)).status()).isEqualTo(302);
         }
 
         @Test
