@@ -137,8 +137,9 @@ class ForeignRowsIntegrationTests {
                 "insert into event_receipts_audit_entry values (gen_random_uuid(), now(), 'ada', 'later', ?, null, 'later')",
                 rejection);
 
-        assertPagesWork(
-                rejection, "/incidents", "/console", "/console" + rejection, "/console/events", "/console/activity");
+        // This release's description of the API does not list the later state.
+        assertThat(client.withoutValidation().get(rejection).state()).isEqualTo("later");
+        assertPagesWork("/incidents", "/console", "/console" + rejection, "/console/events", "/console/activity");
     }
 
     private static String deliver() {

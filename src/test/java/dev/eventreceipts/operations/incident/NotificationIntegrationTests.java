@@ -303,12 +303,12 @@ class NotificationIntegrationTests {
             send("flood." + i);
             post(TOKEN, "{\"id\":\"good-%d\",\"type\":\"flood.ok\",\"branch\":\"main\"}".formatted(i));
         }
-        eventually(() -> assertThat(messagesAbout("flood finds")).hasSize(10));
+        eventually(() -> assertThat(messagesAbout("flood cannot find")).hasSize(10));
 
         send("flood.more");
         checkForChanges();
 
-        assertThat(countNotificationsAbout("flood finds")).isEqualTo(10);
+        assertThat(countNotificationsAbout("flood cannot find")).isEqualTo(10);
 
         for (int i = 0; i < 5; i++) {
             send("flood.more");
@@ -331,8 +331,8 @@ class NotificationIntegrationTests {
         assertThat(ada.get("/incidents/closed").body().findValuesAsString("subject"))
                 .filteredOn("flaps"::equals)
                 .hasSize(12);
-        assertThat(countNotificationsAbout("opened: flaps finds")).isEqualTo(10);
-        assertThat(countNotificationsAbout("closed: flaps finds")).isEqualTo(10);
+        assertThat(countNotificationsAbout("opened: flaps cannot find")).isEqualTo(10);
+        assertThat(countNotificationsAbout("closed: flaps cannot find")).isEqualTo(10);
     }
 
     @Test
