@@ -83,14 +83,14 @@ public final class EventReceiptsAutoConfiguration {
             order = Ordered.HIGHEST_PRECEDENCE + 100,
             dispatcherTypes = {DispatcherType.REQUEST, DispatcherType.ERROR})
     Filter eventReceiptsFilter(ObjectProvider<ReceiverContext> provider) {
-        return answerOwnRequests(provider, (receiver, request) -> !receiver.needsLoginOfHost(request));
+        return answerOwnRequests(provider, (router, request) -> !router.needsLoginOfHost(request));
     }
 
     /** Handles operators' requests after the application's security filters, if they use the application's login. */
     @Bean
     @FilterRegistration(order = Ordered.LOWEST_PRECEDENCE, dispatcherTypes = DispatcherType.REQUEST)
     Filter eventReceiptsFilterAfterLogin(ObjectProvider<ReceiverContext> provider) {
-        return answerOwnRequests(provider, ReceiverContext::needsLoginOfHost);
+        return answerOwnRequests(provider, RequestRouter::needsLoginOfHost);
     }
 
     /** Hides the receiver's secrets in {@code /actuator/env}, even if the application shows values there. */
@@ -106,14 +106,15 @@ public final class EventReceiptsAutoConfiguration {
     }
 
     private static Filter answerOwnRequests(
-            ObjectProvider<ReceiverContext> provider, BiPredicate<ReceiverContext, HttpServletRequest> appliesTo) {
+            ObjectProvider<ReceiverContext> provider, BiPredicate<RequestRouter, HttpServletRequest> appliesTo) {
         // Resolved lazily, because filters are created before all other beans.
-        SingletonSupplier<ReceiverContext> receiver = SingletonSupplier.of(provider::getObject);
+        SingletonSupplier<RequestRouter> router =
+                SingletonSupplier.of(() -> provider.getObject().router());
         return (request, response, chain) -> {
             if (request instanceof HttpServletRequest http
-                    && receiver.obtain().owns(http)
-                    && appliesTo.test(receiver.obtain(), http)) {
-                receiver.obtain().answer(http, response);
+                    && router.obtain().owns(http)
+                    && appliesTo.test(router.obtain(), http)) {
+                router.obtain().answer(http, response);
             } else {
                 chain.doFilter(request, response);
             }

@@ -2,29 +2,13 @@ package dev.eventreceipts.autoconfigure;
 
 import dev.eventreceipts.core.trace.EventSpan;
 import dev.eventreceipts.inbound.delivery.InProcessDeliveryService;
-import dev.eventreceipts.inbound.delivery.ProducerAuthentication;
-import dev.eventreceipts.inbound.delivery.WebhookPaths;
 import dev.eventreceipts.support.host.BackgroundThread;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.HostProperties;
-import dev.eventreceipts.support.security.ApplicationLogin;
-import dev.eventreceipts.support.security.SessionFilter;
-import dev.eventreceipts.support.web.BodyLimit;
-import dev.eventreceipts.support.web.MalformedUrlHandler;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
-import jakarta.servlet.DispatcherType;
-import jakarta.servlet.Filter;
-import jakarta.servlet.RequestDispatcher;
-import jakarta.servlet.ServletException;
-import jakarta.servlet.ServletResponse;
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletRequestWrapper;
-import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -46,7 +30,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
-import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
@@ -54,18 +37,12 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ClassPathResource;
-import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.web.context.WebApplicationContext;
-import org.springframework.web.filter.CompositeFilter;
-import org.springframework.web.filter.RequestContextFilter;
-import org.springframework.web.servlet.DispatcherServlet;
-import org.springframework.web.servlet.NoHandlerFoundException;
-import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
 
 /**
- * The running receiver. It has an application context and a {@link DispatcherServlet} of its own, as the actuator has
- * on its own port. Neither context sees the other's beans: the host keeps its Jackson, validation, error responses,
+ * The running receiver. It has an application context and a {@link RequestRouter} of its own, as the actuator has on
+ * its own port. Neither context sees the other's beans: the host keeps its Jackson, validation, error responses,
  * security, scheduler and JPA, and the receiver answers the same in every host.
  *
  * <p>Its background work starts when the host is ready, and pauses and stops with the host: the heartbeat with this
@@ -77,28 +54,7 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
 
     private final AnnotationConfigServletWebApplicationContext context =
             new AnnotationConfigServletWebApplicationContext();
-    private final DispatcherServlet endpoints = new DispatcherServlet(context) {
-        /**
-         * Throws without logging the path as the superclass does, because anybody could fill the application's log that
-         * way.
-         */
-        @Override
-        protected void noHandlerFound(HttpServletRequest request, HttpServletResponse response)
-                throws NoHandlerFoundException {
-            throw new NoHandlerFoundException(request.getMethod(), request.getRequestURI(), HttpHeaders.EMPTY);
-        }
-    };
-    private final Filter malformedUrls = new MalformedUrlHandler();
-    private final CompositeFilter security = new CompositeFilter();
-    private final CompositeFilter securityOfHost = new CompositeFilter();
-    private final ApplicationLogin applicationLogin;
-    private final WebhookPaths webhookPaths;
-    private final String servletPath;
-    private final String path;
-
-    /** The URL paths that the receiver answers, each with all paths below it. They are relative to the servlet path. */
-    private final List<String> roots;
-
+    private final RequestRouter router;
     private final ApplicationContext application;
     private final ConfigurableListableBeanFactory hostBeans;
     private String beanName = "";
@@ -142,25 +98,8 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
                 .forEach(((BeanDefinitionRegistry) beans)::removeBeanDefinition));
         context.refresh();
 
-        endpoints.setPublishEvents(false);
-        endpoints.onApplicationEvent(new ContextRefreshedEvent(context));
-        security.setFilters(List.of(
-                malformedUrls,
-                new BodyLimit(),
-                new RequestContextFilter(),
-                context.getBean(SessionFilter.class),
-                context.getBean("springSecurityFilterChain", Filter.class)));
-        applicationLogin = context.getBean(ApplicationLogin.class);
-        securityOfHost.setFilters(
-                List.of(malformedUrls, new BodyLimit(), new RequestContextFilter(), applicationLogin));
         String own = settings.get(HostProperties.class).path();
-        servletPath = application
-                .getEnvironment()
-                .getProperty("spring.mvc.servlet.path", "")
-                .replaceFirst("/$", "");
-        path = servletPath + own;
-        roots = own.isEmpty() ? findRoots() : List.of(own);
-        webhookPaths = context.getBean(WebhookPaths.class);
+        router = new RequestRouter(context, application.getEnvironment(), own);
 
         context.getBeansOfType(MeterBinder.class).values().forEach(binder -> binder.bindTo(metrics));
         host.find(HealthContributorRegistry.class)
@@ -198,23 +137,14 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
                 .forEach(sources::addLast);
     }
 
-    private List<String> findRoots() {
-        return context.getBean(RequestMappingHandlerMapping.class).getHandlerMethods().keySet().stream()
-                .flatMap(mapping -> mapping.getPatternValues().stream())
-                .filter(pattern -> !pattern.equals("/error"))
-                .map(pattern -> pattern.replaceFirst("(?<=.)/.*", ""))
-                .distinct()
-                .toList();
-    }
-
     /** The receiver's own beans. They are internal: applications use {@link dev.eventreceipts.EventReceipts}. */
     public ApplicationContext context() {
         return context;
     }
 
-    /** The prefix of the receiver's URLs, after the application's context path. */
-    public String path() {
-        return path;
+    /** Answers the requests for the receiver's URLs. */
+    public RequestRouter router() {
+        return router;
     }
 
     /**
@@ -223,77 +153,7 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
      */
     @Override
     public void afterSingletonsInstantiated() {
-        webhookPaths.requireNoClash(roots);
-    }
-
-    boolean owns(HttpServletRequest request) {
-        String requested = pathBelowServlet(request);
-        for (String root : roots) {
-            if (requested.startsWith(root)
-                    && (requested.length() == root.length() || requested.charAt(root.length()) == '/')) {
-                return true;
-            }
-        }
-        return webhookPaths.resolveAlias(requested) != null;
-    }
-
-    /**
-     * Returns the request's path after the context path and the servlet path, or an empty string if the request is for
-     * another servlet.
-     */
-    private String pathBelowServlet(HttpServletRequest request) {
-        String uri =
-                Objects.toString(request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI), request.getRequestURI());
-        int start = request.getContextPath().length();
-        return uri.startsWith(servletPath, start) ? uri.substring(start + servletPath.length()) : "";
-    }
-
-    /** Whether a request, as the application's filters see it, is a delivery. */
-    public boolean isDelivery(HttpServletRequest request) {
-        return owns(request) && ProducerAuthentication.isDelivery(below(request));
-    }
-
-    private HttpServletRequest below(HttpServletRequest request) {
-        String contextPath = request.getContextPath() + path;
-        String alias = webhookPaths.resolveAlias(pathBelowServlet(request));
-        return new BelowPath(request, contextPath, alias == null ? request.getRequestURI() : contextPath + alias);
-    }
-
-    /** Answers a request for one of the receiver's URLs, or the error dispatch of any request. */
-    public void answer(HttpServletRequest request, ServletResponse response) throws IOException, ServletException {
-        request.setCharacterEncoding(StandardCharsets.UTF_8); // Spring MVC fails on an unknown charset
-        HttpServletRequest below = below(request);
-        if (needsOperator(below)) {
-            (applicationLogin.appliesTo(below) ? securityOfHost : security)
-                    .doFilter(below, response, endpoints::service);
-        } else {
-            malformedUrls.doFilter(below, response, endpoints::service);
-        }
-    }
-
-    /**
-     * Answers a {@code POST} to the application's root as if it had been sent to the receiver's base path. The response
-     * tells the sender which URL accepts events.
-     */
-    public void answerPostToRoot(HttpServletRequest request, ServletResponse response)
-            throws IOException, ServletException {
-        String contextPath = request.getContextPath() + path;
-        malformedUrls.doFilter(new BelowPath(request, contextPath, contextPath + "/"), response, endpoints::service);
-    }
-
-    /** Whether a request for one of the receiver's URLs must first pass the application's security. */
-    boolean needsLoginOfHost(HttpServletRequest request) {
-        HttpServletRequest below = below(request);
-        return needsOperator(below) && applicationLogin.appliesTo(below);
-    }
-
-    private static boolean needsOperator(HttpServletRequest below) {
-        return !ProducerAuthentication.isDelivery(below) && below.getDispatcherType() != DispatcherType.ERROR;
-    }
-
-    /** The filter that admits only operators. A host may also apply it to its own URLs. */
-    public Filter security() {
-        return security;
+        router.requireNoClash();
     }
 
     /** Notes that the host has started. The events of child contexts arrive here too, and are ignored. */
@@ -377,47 +237,5 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
     @Override
     public void close() {
         context.close();
-    }
-
-    /**
-     * Makes {@code event-receipts.path} a part of the context path, which all mappings, links and redirects respect.
-     * Drops a trailing slash, for security and mappings alike: providers follow no redirect, and some never send a
-     * webhook again.
-     */
-    private static final class BelowPath extends HttpServletRequestWrapper {
-
-        private final String contextPath;
-        private final String requestUri;
-
-        BelowPath(HttpServletRequest request, String contextPath, String requestUri) {
-            super(request);
-            this.contextPath = contextPath;
-            this.requestUri = requestUri;
-        }
-
-        @Override
-        public String getContextPath() {
-            return contextPath;
-        }
-
-        /**
-         * Hides the original path, which may be malformed. Spring MVC would decode it while writing an error response.
-         */
-        @Override
-        public @Nullable Object getAttribute(String name) {
-            return name.equals(RequestDispatcher.FORWARD_REQUEST_URI) ? null : super.getAttribute(name);
-        }
-
-        @Override
-        public String getServletPath() {
-            return "";
-        }
-
-        @Override
-        public String getRequestURI() {
-            String uri = getDispatcherType() == DispatcherType.ERROR ? contextPath + "/error" : requestUri;
-            String withoutSlash = uri.endsWith("/") && !uri.endsWith("//") ? uri.substring(0, uri.length() - 1) : uri;
-            return withoutSlash.equals(contextPath) ? contextPath + "/" : withoutSlash;
-        }
     }
 }

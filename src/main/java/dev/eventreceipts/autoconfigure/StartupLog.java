@@ -53,7 +53,7 @@ final class StartupLog {
         this.receiver = receiver;
         this.settings = settings;
         this.beans = receiver.context();
-        this.path = receiver.path();
+        this.path = receiver.router().path();
         this.host = beans.getBean(Host.class);
         this.environment = host.context().getEnvironment();
         this.producers = beans.getBean(ProducerRegistry.class);

@@ -87,11 +87,11 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
         return (request, response, chain) -> {
             request.setCharacterEncoding(StandardCharsets.UTF_8);
             if (request.getDispatcherType() == DispatcherType.ERROR) {
-                receiver.getObject().answer((HttpServletRequest) request, response);
+                receiver.getObject().router().answer((HttpServletRequest) request, response);
             } else if (ProducerAuthentication.isPostToRoot((HttpServletRequest) request)) {
-                receiver.getObject().answerPostToRoot((HttpServletRequest) request, response);
+                receiver.getObject().router().answerPostToRoot((HttpServletRequest) request, response);
             } else {
-                receiver.getObject().security().doFilter(request, response, chain);
+                receiver.getObject().router().security().doFilter(request, response, chain);
             }
         };
     }
@@ -137,7 +137,7 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
         SingletonSupplier<ReceiverContext> receiver = SingletonSupplier.of(provider::getObject);
         return (name, context) -> !(context instanceof ServerRequestObservationContext server
                 && server.getCarrier() != null
-                && (receiver.obtain().isDelivery(server.getCarrier()) || isPolling(server.getCarrier())));
+                && (receiver.obtain().router().isDelivery(server.getCarrier()) || isPolling(server.getCarrier())));
     }
 
     private static boolean isPolling(HttpServletRequest request) {

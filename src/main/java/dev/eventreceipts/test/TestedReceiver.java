@@ -55,7 +55,7 @@ final class TestedReceiver {
         http.addHeader(HttpHeaders.CONTENT_LENGTH, request.body.length);
         http.setContent(request.body);
         var response = new MockHttpServletResponse();
-        receiver().answer(http, response);
+        receiver().router().answer(http, response);
         return response;
     }
 
@@ -70,7 +70,7 @@ final class TestedReceiver {
     }
 
     String path() {
-        return receiver().path();
+        return receiver().router().path();
     }
 
     <T> T getBean(Class<T> type) {

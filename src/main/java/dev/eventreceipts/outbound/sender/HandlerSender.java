@@ -2,9 +2,7 @@ package dev.eventreceipts.outbound.sender;
 
 import dev.eventreceipts.EventInterceptor;
 import dev.eventreceipts.NonRetryableEventException;
-import dev.eventreceipts.RateLimitedException;
 import dev.eventreceipts.Receipt;
-import dev.eventreceipts.RetryLaterException;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.Contracts;
@@ -14,47 +12,38 @@ import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.outbox.AttemptResult;
-import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
 import dev.eventreceipts.outbound.outbox.Failures;
 import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.OutboxStore;
-import dev.eventreceipts.outbound.outbox.ResultCode;
 import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
 import dev.eventreceipts.support.host.InvalidSetupException;
-import java.sql.SQLException;
-import java.sql.SQLTransientException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Pattern;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
-import org.springframework.dao.TransientDataAccessException;
-import org.springframework.transaction.CannotCreateTransactionException;
 import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.TransactionException;
-import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
 import tools.jackson.databind.node.MissingNode;
 
 /**
- * Calls a {@link Handler} once for a batch, in the transaction that marks these messages as confirmed. A handler with
- * {@code NOT_SUPPORTED} runs without a transaction, and the worker confirms its message afterwards, as for a URL. A
- * handler's message is never uncertain: its call is either rolled back, or may be repeated.
+ * Calls a {@link Handler} once for a batch, in the transaction that marks these messages as confirmed; see
+ * {@link HandlerTransaction#run}. A handler with {@code NOT_SUPPORTED} runs without a transaction, and the worker
+ * confirms its message afterwards, as for a URL. A handler's message is never uncertain: its call is either rolled
+ * back, or may be repeated.
  *
  * <p>Each transaction runs on a new thread, so that a call that has timed out can be aborted and its slot reused. If
  * the call ignores the interrupt, it is a {@linkplain HangingCalls hanging call}. Until it returns, the handler is not
@@ -71,28 +60,17 @@ final class HandlerSender implements Sender {
      */
     private static final Duration ABORT_DELAY = Duration.ofMillis(1500);
 
-    private static final String MAY_FINISH = "The call has no transaction, and may still finish.";
-
-    /** Replaces the message of {@link UnexpectedRollbackException}, which does not explain the cause. */
-    private static final String CAUGHT_ROLLBACK =
-            "UnexpectedRollbackException: your code caught an exception of a @Transactional method, which had marked the whole transaction rollback-only. Give that method noRollbackFor, or do not catch it.";
-
-    /** The classes of SQL states for a lost connection, a rollback, exhausted resources, a lock and a cancellation. */
-    private static final Pattern TRANSIENT_SQL_STATE = Pattern.compile("08|40|53|55P03|57");
-
     private static final Logger log = LoggerFactory.getLogger(HandlerSender.class);
 
     private final TargetSettings target;
     private final Handler handler;
     private final ContractRegistry contracts;
     private final HandlerTransactionFactory transactions;
-    private final TransactionDefinition definition;
-    private final OutboxStore store;
+    private final HandlerMode mode;
+    private final Supplier<HandlerExecution> executions;
     private final @Nullable EventInterceptor interceptor;
     private final int batchSize;
-    private final int maxAttempts;
-    private final Set<Class<? extends Throwable>> noRetryFor;
-    private final ExceptionFormatter exceptions;
+    private final HandlerFailureClassifier failures;
     private final HangingCalls hanging = new HangingCalls();
 
     HandlerSender(
@@ -104,8 +82,6 @@ final class HandlerSender implements Sender {
             @Nullable EventInterceptor interceptor) {
         Handler.Limits limits = handler.limits();
         this.batchSize = limits == null ? 1 : Objects.requireNonNullElse(limits.batchSize(), 1);
-        this.maxAttempts = limits == null ? Integer.MAX_VALUE : limits.maxAttempts();
-        this.noRetryFor = limits == null ? Set.of() : limits.noRetryFor();
         if (interceptor != null && batchSize > 1) {
             throw new InvalidSetupException(
                     "The listener " + target.name()
@@ -114,15 +90,19 @@ final class HandlerSender implements Sender {
         }
         this.target = target;
         this.handler = handler;
-        this.exceptions = new ExceptionFormatter(handler.methods());
         this.contracts = contracts;
         this.transactions = transactions;
-        this.store = store;
         this.interceptor = interceptor;
-        this.definition = transactions.define(handler, target.timeout());
-        if (!confirmsInOwnTransaction()) {
+        TransactionDefinition definition = transactions.define(handler, target.timeout());
+        if (HandlerAnnotationCheck.isNotSupported(definition)) {
+            this.mode = HandlerMode.AT_LEAST_ONCE;
+            this.executions = transactions::newNonTransactionalExecution;
             log.info("{} runs without a transaction (NOT_SUPPORTED), so it handles each event at least once", target);
+        } else {
+            this.mode = HandlerMode.EXACTLY_ONCE;
+            this.executions = () -> transactions.newTransaction(definition, store, target.timeout());
         }
+        this.failures = new HandlerFailureClassifier(target, handler, mode);
     }
 
     @Override
@@ -158,7 +138,7 @@ final class HandlerSender implements Sender {
     @Override
     public AttemptResult send(MessageBatch batch) throws InterruptedException, ExecutionException {
         if (hanging.holdsBack(batch)) {
-            return timedOut("An earlier call has still not returned.");
+            return failures.stillHanging();
         }
         Contracts active = contracts.current();
         try {
@@ -168,57 +148,11 @@ final class HandlerSender implements Sender {
             return runWithTimeout(batch, inputs.get(0), handler.prepare(inputs));
         } catch (NonRetryableEventException e) {
             // Only prepare throws this directly. The handler's own exceptions arrive in an ExecutionException.
-            return logPermanentFailure(
-                    AttemptResult.permanentFailure("the event no longer fits the listener")
-                            .withCode(ResultCode.UNFIT)
-                            .withAnswer(Objects.toString(e.getMessage(), "")),
-                    batch,
-                    e);
+            return logPermanentFailure(failures.unfit(e), batch, e);
         } catch (ExecutionException e) {
-            Throwable rejection = findNonRetryableCause(e).orElseThrow(() -> e);
-            AttemptResult result = AttemptResult.permanentFailure(exceptions.summarize(rejection));
-            return logPermanentFailure(result.withAnswer(exceptions.format(rejection)), batch, rejection);
+            Throwable rejection = failures.findNonRetryableCause(e).orElseThrow(() -> e);
+            return logPermanentFailure(failures.permanent(rejection), batch, rejection);
         }
-    }
-
-    /**
-     * Finds an exception that forbids a retry. It searches all causes, because an aspect or a future of the application
-     * may have wrapped the exception.
-     */
-    private Optional<Throwable> findNonRetryableCause(ExecutionException failure) {
-        if (findRetryLater(failure).isPresent()) {
-            return Optional.empty();
-        }
-        List<Throwable> causes = Failures.withCauses(Failures.unwrap(failure)).toList();
-        // A broad class in noRetryFor, such as RuntimeException, must not turn an outage into failed events.
-        Set<Class<? extends Throwable>> listed =
-                causes.stream().anyMatch(HandlerSender::isFailureOfTransaction) ? Set.of() : noRetryFor;
-        return causes.stream()
-                .filter(cause -> cause instanceof NonRetryableEventException
-                        || listed.stream().anyMatch(type -> type.isInstance(cause)))
-                .findFirst();
-    }
-
-    private static Optional<RetryLaterException> findRetryLater(Throwable failure) {
-        return Failures.withCauses(failure)
-                .filter(RetryLaterException.class::isInstance)
-                .map(RetryLaterException.class::cast)
-                .findFirst();
-    }
-
-    /** Whether the transaction has timed out, deadlocked or lost its database, which says nothing about the event. */
-    private static boolean isFailureOfTransaction(Throwable cause) {
-        if (cause instanceof SQLException sql) {
-            return TRANSIENT_SQL_STATE
-                            .matcher(String.valueOf(sql.getSQLState()))
-                            .lookingAt()
-                    || cause instanceof SQLTransientException;
-        }
-        // Hibernate's TransactionException counts too: if the connection is lost, its failure to roll back replaces the
-        // listener's exception.
-        return cause instanceof org.hibernate.TransactionException
-                || cause instanceof TransactionException
-                || cause instanceof TransientDataAccessException;
     }
 
     private Handler.Input toInput(OutboxMessage message, Contracts active) {
@@ -228,10 +162,6 @@ final class HandlerSender implements Sender {
                 ? target.eventOf(message, active)
                 : message.receipt().event().toValidEvent();
         return new Handler.Input(toReceipt(message), event);
-    }
-
-    private AttemptResult success() {
-        return AttemptResult.confirmed(confirmsInOwnTransaction() ? "committed" : "returned");
     }
 
     private AttemptResult logPermanentFailure(AttemptResult result, MessageBatch batch, Throwable cause) {
@@ -249,73 +179,45 @@ final class HandlerSender implements Sender {
         return result;
     }
 
-    /** @param first the event for the interceptor. If there is an interceptor, a batch has no other */
+    /**
+     * Runs the handler on a new thread, inside the attempt's span and the interceptor, and waits for it.
+     *
+     * @param first the event for the interceptor. If there is an interceptor, a batch has no other
+     */
     private AttemptResult runWithTimeout(MessageBatch batch, Handler.Input first, Handler.Call call)
             throws InterruptedException, ExecutionException {
-        HandlerTransaction transaction = transactions.newTransaction(definition);
-        Future<?> result = start(transaction, batch, first, call);
+        HandlerExecution execution = executions.get();
+        Instant startedAt = Instant.now();
+        Runnable work = () -> execution.run(call, batch, startedAt);
+        Runnable intercepted = () -> intercept(batch, first, work);
+        Future<?> result = execution.startThread(() -> batch.run(intercepted));
         try {
             result.get(target.timeout().plus(ABORT_DELAY).toMillis(), TimeUnit.MILLISECONDS);
-            return success();
+            return mode.success();
         } catch (ExecutionException e) {
-            if (!transaction.isCommitted()) {
+            if (!execution.hasSucceeded()) {
                 throw e;
             }
             logFailureAfterCommit(batch, e);
-            return success();
+            return mode.success();
         } catch (TimeoutException e) {
-            return abort(transaction, batch);
+            return abort(execution, batch);
         }
     }
 
-    /** Starts the handler's thread. From the outside in, it runs the span, the interceptor and the transaction. */
-    private Future<?> start(
-            HandlerTransaction transaction, MessageBatch batch, Handler.Input first, Handler.Call call) {
-        Instant startedAt = Instant.now();
-        Runnable work = () -> callAndConfirm(transaction, call, batch, startedAt);
-        return transaction.startThread(() -> batch.run(() -> intercept(batch, first, work)));
-    }
-
-    private void callAndConfirm(
-            HandlerTransaction transaction, Handler.Call call, MessageBatch batch, Instant startedAt) {
-        if (!confirmsInOwnTransaction()) {
-            transaction.runWithoutTransaction(call);
-            return;
-        }
-        transaction.run(
-                () -> {
-                    store.limitIdleTime(target.timeout());
-                    transaction.call(call);
-                },
-                () -> store.confirm(batch, success(), startedAt));
-    }
-
-    private AttemptResult abort(HandlerTransaction transaction, MessageBatch batch) {
+    private AttemptResult abort(HandlerExecution execution, MessageBatch batch) {
         Throwable location = new TimeoutException("The handler was here at its timeout");
-        location.setStackTrace(transaction.stackTrace());
-        transaction.abort();
+        location.setStackTrace(execution.stackTrace());
+        execution.abort();
         // If the batch has several messages, it is unknown which one has caused the timeout.
         OutboxMessage cause = batch.isShared() ? null : batch.single().message();
-        hanging.add(transaction, cause);
-        if (transaction.isCommitted()) {
+        hanging.add(execution, cause);
+        if (execution.hasSucceeded()) {
             logTimeoutAfterCommit(batch, location);
-            return success();
+            return mode.success();
         }
         logTimeout(batch, cause, location);
-        String effect = confirmsInOwnTransaction() ? "The transaction was rolled back." : MAY_FINISH;
-        return failIfLast(batch, timedOut(effect + "\n" + exceptions.format(location)));
-    }
-
-    private AttemptResult timedOut(String answer) {
-        AttemptResult result = AttemptResult.unavailable("No answer within " + target.timeoutAsText())
-                .withAnswer(answer);
-        return confirmsInOwnTransaction() ? result : result.asAbandoned();
-    }
-
-    /** Makes a failure permanent if the message has had its {@code maxAttempts}. A failed batch is not an attempt. */
-    private AttemptResult failIfLast(MessageBatch batch, AttemptResult failure) {
-        boolean isLast = !batch.isShared() && batch.single().message().failures() + 1 >= maxAttempts;
-        return isLast ? failure.withOutcome(AttemptResult.Outcome.PERMANENT_FAILURE) : failure;
+        return failures.timedOut(batch, location);
     }
 
     /**
@@ -359,7 +261,7 @@ final class HandlerSender implements Sender {
 
     @Override
     public boolean confirmsInOwnTransaction() {
-        return !HandlerAnnotationCheck.isNotSupported(definition);
+        return mode == HandlerMode.EXACTLY_ONCE;
     }
 
     @Override
@@ -369,25 +271,7 @@ final class HandlerSender implements Sender {
 
     @Override
     public AttemptResult resultOfException(MessageBatch batch, Throwable failure) {
-        Optional<RetryLaterException> request = findRetryLater(failure);
-        if (request.isPresent()) {
-            return postpone(request.get());
-        }
-        Throwable thrown = Failures.unwrap(failure);
-        AttemptResult result =
-                AttemptResult.notProcessed(exceptions.summarize(thrown)).withAnswer(exceptions.format(thrown));
-        if (Failures.findRootCause(failure) instanceof UnexpectedRollbackException) {
-            result = result.withAnswer(CAUGHT_ROLLBACK);
-        }
-        boolean lackedConnection = confirmsInOwnTransaction() && thrown instanceof CannotCreateTransactionException;
-        return lackedConnection ? result : failIfLast(batch, result);
-    }
-
-    private AttemptResult postpone(RetryLaterException request) {
-        AttemptResult result = request instanceof RateLimitedException
-                ? AttemptResult.postponed("postponed by a rate limit", request.delay(), Availability.UNAVAILABLE)
-                : AttemptResult.postponed("postponed by the listener", request.delay(), Availability.AVAILABLE);
-        return result.withAnswer(exceptions.format(request));
+        return failures.classify(batch, failure);
     }
 
     @Override
@@ -430,7 +314,7 @@ final class HandlerSender implements Sender {
                                 + " handler's own calls a timeout, or raise {}",
                         target,
                         events,
-                        confirmsInOwnTransaction() ? "What it has not committed is rolled back." : MAY_FINISH,
+                        mode.effectOfTimeout(),
                         HandlerTransactionFactory.describeTimeout(handler),
                         location);
     }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.sender;
 
+import dev.eventreceipts.outbound.outbox.OutboxStore;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
@@ -24,12 +25,13 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.Assert;
 import org.springframework.util.StringUtils;
 
 /**
  * Knows the application's transaction manager and connection pool. It checks at startup that handlers can use them, and
- * creates a {@link HandlerTransaction} for each attempt.
+ * creates a {@link HandlerExecution} for each attempt.
  */
 final class HandlerTransactionFactory {
 
@@ -43,7 +45,7 @@ final class HandlerTransactionFactory {
     private final PlatformTransactionManager manager;
     private final int poolSize;
     private final PoolShare share;
-    private final boolean allowsInterrupts;
+    private final HandlerExecution.ThreadSettings threads;
 
     /** @param handlers how many handlers share the pool */
     HandlerTransactionFactory(Host host, DataSource database, int handlers, boolean allowsInterrupts) {
@@ -52,7 +54,7 @@ final class HandlerTransactionFactory {
         this.manager = application.getBean(PlatformTransactionManager.class);
         this.poolSize = findPoolSize();
         this.share = new PoolShare(poolSize, handlers);
-        this.allowsInterrupts = allowsInterrupts;
+        this.threads = new HandlerExecution.ThreadSettings(application.getClassLoader(), allowsInterrupts);
     }
 
     PoolShare share() {
@@ -190,7 +192,11 @@ final class HandlerTransactionFactory {
                         application.getAutowireCapableBeanFactory(), TransactionManager.class, qualifier));
     }
 
-    HandlerTransaction newTransaction(TransactionDefinition definition) {
-        return new HandlerTransaction(manager, definition, database, application.getClassLoader(), allowsInterrupts);
+    HandlerExecution newTransaction(TransactionDefinition definition, OutboxStore store, Duration timeout) {
+        return new HandlerTransaction(threads, new TransactionTemplate(manager, definition), database, store, timeout);
+    }
+
+    HandlerExecution newNonTransactionalExecution() {
+        return new NonTransactionalExecution(threads);
     }
 }

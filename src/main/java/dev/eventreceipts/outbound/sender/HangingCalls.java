@@ -16,7 +16,7 @@ final class HangingCalls {
 
     /** @param message the message that must not be sent again until this call returns; null if there is none */
     private record Call(
-            HandlerTransaction transaction, @Nullable UUID message) {
+            HandlerExecution execution, @Nullable UUID message) {
 
         boolean holdsBack(MessageBatch batch) {
             return batch.items().stream().anyMatch(item -> item.message().id().equals(message));
@@ -24,12 +24,12 @@ final class HangingCalls {
     }
 
     /** @param cause the message on which the call hangs; null if that is unknown */
-    void add(HandlerTransaction transaction, @Nullable OutboxMessage cause) {
-        calls.add(new Call(transaction, cause == null ? null : cause.id()));
+    void add(HandlerExecution execution, @Nullable OutboxMessage cause) {
+        calls.add(new Call(execution, cause == null ? null : cause.id()));
     }
 
     void removeReturned() {
-        calls.removeIf(call -> !call.transaction.isRunning());
+        calls.removeIf(call -> !call.execution.isRunning());
     }
 
     /** Whether an earlier call hangs on one of the batch's messages. */
@@ -43,10 +43,12 @@ final class HangingCalls {
      * those may still hold a connection.
      */
     boolean areTooManyFor(int slots) {
-        return calls.size() >= slots * MAX_PER_SLOT || countSuspended() >= slots;
+        return calls.size() >= slots * MAX_PER_SLOT || countOutsideTransaction() >= slots;
     }
 
-    private long countSuspended() {
-        return calls.stream().filter(call -> call.transaction.isSuspended()).count();
+    private long countOutsideTransaction() {
+        return calls.stream()
+                .filter(call -> call.execution.isOutsideTransaction())
+                .count();
     }
 }

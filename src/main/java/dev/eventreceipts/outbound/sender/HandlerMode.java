@@ -1,0 +1,29 @@
+package dev.eventreceipts.outbound.sender;
+
+import dev.eventreceipts.outbound.outbox.AttemptResult;
+
+/** Whether a handler runs in the transaction that confirms its messages, with the words for each mode's results. */
+enum HandlerMode {
+    /** The default; see {@link HandlerTransaction}. */
+    EXACTLY_ONCE("committed", "The transaction was rolled back."),
+
+    /** For a handler with {@code NOT_SUPPORTED}; see {@link NonTransactionalExecution}. */
+    AT_LEAST_ONCE("returned", "The call has no transaction, and may still finish.");
+
+    private final String summaryOfSuccess;
+    private final String effectOfTimeout;
+
+    HandlerMode(String summaryOfSuccess, String effectOfTimeout) {
+        this.summaryOfSuccess = summaryOfSuccess;
+        this.effectOfTimeout = effectOfTimeout;
+    }
+
+    AttemptResult success() {
+        return AttemptResult.confirmed(summaryOfSuccess);
+    }
+
+    /** A sentence that says what becomes of a call that has timed out. */
+    String effectOfTimeout() {
+        return effectOfTimeout;
+    }
+}
