@@ -70,8 +70,9 @@ final class StartupLog {
             return;
         }
         hasLogged = true;
-        List<String> consumers =
-                contracts.current().all().stream().map(ConsumerContract::id).toList();
+        List<String> consumers = contracts.freshIfAvailable().all().stream()
+                .map(ConsumerContract::id)
+                .toList();
         String baseUrl = server() + environment.getProperty("server.servlet.context-path", "") + path;
         LOG.info(
                 "Event Receipts {} listens on {} {}. Database: {}, schema {}. Contracts: {}",
@@ -179,7 +180,7 @@ final class StartupLog {
     }
 
     private void warnAboutContracts() {
-        List<ConsumerContract> all = contracts.current().all();
+        List<ConsumerContract> all = contracts.freshIfAvailable().all();
         if (all.isEmpty()) {
             LOG.warn(
                     "There is no contract, so every event is rejected and stored. {}",

@@ -45,8 +45,10 @@ class ChartPage {
                 traffic.sumUp(consumer == null ? producer : consumer, axis.start(), axis.minutes(), axis.size());
         List<Layer> layers = Layer.OF_PRODUCER;
         if (consumer != null) {
-            ConsumerContract contract =
-                    contracts.current().find(consumer).orElseThrow(() -> ProblemException.notFound("consumer"));
+            ConsumerContract contract = contracts
+                    .freshIfAvailable()
+                    .find(consumer)
+                    .orElseThrow(() -> ProblemException.notFound("consumer"));
             layers = StatusService.layersOf(contract);
             model.addAttribute("delay", contract.deliverTo() == null ? null : Chart.ofDelay(axis, sums));
         } else if (producer == null) {

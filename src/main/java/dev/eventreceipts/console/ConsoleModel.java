@@ -97,7 +97,7 @@ class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
                 .addAttribute("isAdmin", CurrentOperator.isAdmin())
                 .addAttribute("version", beans.getEnvironment().getProperty("spring.application.version"))
                 .addAttribute("hasApiPage", beans.containsBean("swaggerWelcome"))
-                .addAttribute("contracts", contracts.current().all())
+                .addAttribute("contracts", contracts.freshIfAvailable().all())
                 .addAttribute("contractProblem", contracts.problem().orElse(null));
     }
 

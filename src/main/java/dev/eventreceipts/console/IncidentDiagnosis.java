@@ -100,7 +100,7 @@ class IncidentDiagnosis {
      */
     @Nullable
     ConsumerContract findContract(IncidentCause cause) {
-        return contracts.current().all().stream()
+        return contracts.freshIfAvailable().all().stream()
                 .filter(each -> cause.consumer().isEmpty()
                         ? !cause.type().isEmpty() && each.subscribesTo(cause.type(), cause.producer())
                         : each.id().equals(cause.consumer()))

@@ -112,7 +112,7 @@ class OverviewPage {
                                 .toList())
                 .addAttribute(
                         "consumers",
-                        contracts.current().all().stream()
+                        contracts.freshIfAvailable().all().stream()
                                 .sorted(Comparator.comparing(ConsumerContract::id))
                                 .map(each -> snapshot.ofConsumer(
                                         each,

@@ -140,7 +140,7 @@ class RejectionDiagnosis {
                 && validation.validate(loaded) instanceof ReadResult.Valid valid) {
             ValidEvent event = valid.events().get(0).event();
             Map<String, JsonPointer> pointers = new HashMap<>(Map.of(location, JsonPointer.compile(location)));
-            var consumer = contracts.current().find(String.valueOf(rejection.consumer()));
+            var consumer = contracts.freshIfAvailable().find(String.valueOf(rejection.consumer()));
             consumer.map(contract -> PayloadComparison.fieldsByPointer(contract, event))
                     .ifPresent(fields -> fields.forEach((pointer, field) -> pointers.put(field, pointer)));
             value = pointers.containsKey(name)

@@ -77,7 +77,7 @@ class ReplayPage {
             model.addAttribute("filter", filter)
                     .addAttribute(
                             "contract",
-                            contracts.current().find(filter.consumer()).orElse(null));
+                            contracts.freshIfAvailable().find(filter.consumer()).orElse(null));
         }
         return "replay";
     }

@@ -223,7 +223,7 @@ final class Exchange {
 
     private Optional<Duration> findTimeoutOfListener(String consumer) {
         return receiver.getBean(ContractRegistry.class)
-                .current()
+                .freshIfAvailable()
                 .find(consumer)
                 .map(ConsumerContract::deliverTo)
                 .flatMap(receiver.getBean(TargetProperties.class)::findTimeoutOfHandler);

@@ -388,8 +388,8 @@ class HostApplicationIntegrationTests {
     private static void changeTarget(String consumer, String target) throws IOException {
         writeContract(consumer, target);
         var files = application.getBean(ReceiverContext.class).context().getBean(ContractRegistry.class);
-        await().until(() ->
-                target.equals(files.current().find(consumer).orElseThrow().deliverTo()));
+        await().until(() -> target.equals(
+                files.freshIfAvailable().find(consumer).orElseThrow().deliverTo()));
     }
 
     private static void replayWithDelivery() {

@@ -45,28 +45,28 @@ public class ContractRegistry {
      *     outdated
      * @throws ProblemException with 503 if this instance is not ready yet, and declares a contract that is not active
      */
-    public Contracts confirmed() {
-        return shared.confirmed().snapshot;
+    public Contracts fresh() {
+        return shared.fresh().snapshot;
     }
 
     /** The active contracts; if the database is unavailable, those that were loaded last. */
-    public Contracts current() {
-        return shared.lastKnown().snapshot;
+    public Contracts freshIfAvailable() {
+        return shared.freshIfAvailable().snapshot;
     }
 
     /** The contracts that were loaded last, without a query. They may be outdated. */
-    public Contracts cached() {
-        return shared.cached().snapshot;
+    public Contracts lastLoaded() {
+        return shared.lastLoaded().snapshot;
     }
 
     /** The active contract of a consumer, with its text; empty if there is no such consumer. */
     public Optional<Declaration> findDeclaration(String consumer) {
-        return Optional.ofNullable(shared.lastKnown().declarations.get(consumer));
+        return Optional.ofNullable(shared.freshIfAvailable().declarations.get(consumer));
     }
 
     /** All stored versions of a consumer's contract, even if the consumer no longer exists. */
     public History history(String consumer) {
-        return shared.lastKnown().history(consumer);
+        return shared.freshIfAvailable().history(consumer);
     }
 
     /**
@@ -74,7 +74,7 @@ public class ContractRegistry {
      * the database. The result is at least as new as any snapshot that the caller has.
      */
     public List<RevisionPeriod> periods() {
-        return shared.cached().periods;
+        return shared.lastLoaded().periods;
     }
 
     /** The periods in which a subscription of the consumer was interrupted, in no particular order. */
@@ -86,7 +86,7 @@ public class ContractRegistry {
 
     /** The gaps of all consumers, including those that have ended. */
     public List<SubscriptionGap> findGaps() {
-        return shared.lastKnown().gaps;
+        return shared.freshIfAvailable().gaps;
     }
 
     /**
@@ -94,7 +94,7 @@ public class ContractRegistry {
      * events at about the time when it began to get them. This never queries the database.
      */
     public List<String> findPredecessors(String consumer, Instant now) {
-        ActiveRevisions known = shared.cached();
+        ActiveRevisions known = shared.lastLoaded();
         // During a rollout, the replaced consumer is still active and would not be found. An instance that declares the
         // new consumer therefore looks at its own contracts instead of the active ones.
         Contracts present = own.declarations().containsKey(consumer) ? own.current() : known.snapshot;
@@ -127,7 +127,7 @@ public class ContractRegistry {
 
     /** The active listeners, including those that only other instances have. */
     public List<DeployedListener> listeners() {
-        return shared.lastKnown().listeners;
+        return shared.freshIfAvailable().listeners;
     }
 
     /** One of the {@link #listeners}; empty if the consumer is not a listener. */
@@ -189,7 +189,7 @@ public class ContractRegistry {
      */
     public ConsumerContract parse(String text) {
         var yaml = new ContractYaml("", text);
-        Optional<ConsumerContract> active = current().find(yaml.id());
+        Optional<ConsumerContract> active = freshIfAvailable().find(yaml.id());
         Map<String, String> schemas = active.map(ConsumerContract::schemas).orElse(Map.of());
         ConsumerContract contract = yaml.read(files.schemas().with(schemas));
 

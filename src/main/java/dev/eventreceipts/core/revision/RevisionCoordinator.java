@@ -99,9 +99,9 @@ class RevisionCoordinator implements SmartLifecycle {
      * an early delivery may be meant for a contract that is not active yet. If this instance declares such a contract,
      * the delivery waits until {@link #start} has finished.
      *
-     * @see ContractRegistry#confirmed
+     * @see ContractRegistry#fresh
      */
-    ActiveRevisions confirmed() {
+    ActiveRevisions fresh() {
         if (!hasJoined()) {
             ActiveRevisions active = readActive();
             if (!hasInactiveDeclaration(active)) {
@@ -145,7 +145,7 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     /** Returns the active contracts; if the database is unavailable, those that were loaded last. */
-    ActiveRevisions lastKnown() {
+    ActiveRevisions freshIfAvailable() {
         try {
             return isDisconnected ? cache : readActive();
         } catch (DatabaseUnavailableException e) {
@@ -154,7 +154,7 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     /** Returns the contracts that were loaded last, without a query. */
-    ActiveRevisions cached() {
+    ActiveRevisions lastLoaded() {
         return cache;
     }
 

@@ -71,7 +71,8 @@ class CompatibilityCheck {
 
     /** Reports what the candidate would change. */
     CompatibilityReport check(ConsumerContract candidate, Filter filter) {
-        ConsumerContract current = contracts.current().find(candidate.id()).orElse(null);
+        ConsumerContract current =
+                contracts.freshIfAvailable().find(candidate.id()).orElse(null);
         Comparison comparison = new Comparison(candidate, current);
         addRecorded(filter, comparison);
         addRejections(filter.rejections().and(solvableBy(current)), comparison);

@@ -158,6 +158,6 @@ class Notifier {
     }
 
     private boolean hasSubscriber(String type) {
-        return contracts.current().hasSubscriber(type, OwnEvents.PRODUCER);
+        return contracts.freshIfAvailable().hasSubscriber(type, OwnEvents.PRODUCER);
     }
 }

@@ -187,7 +187,7 @@ public class RejectionGroupService implements IncidentDetector {
      * has written it, and not a sender.
      */
     private boolean isListedInContract(String name) {
-        return contracts.current().all().stream()
+        return contracts.freshIfAvailable().all().stream()
                 .anyMatch(contract -> contract.types().contains(name)
                         || contract.acceptedVersions().stream().anyMatch(version -> name.equals(version.name())));
     }
@@ -271,7 +271,7 @@ public class RejectionGroupService implements IncidentDetector {
         if (cause.consumer() == null
                 && cause.type() != null
                 && cause.reason().equals(Reason.TYPE_NOT_IN_CONTRACT.code())) {
-            Contracts active = contracts.current();
+            Contracts active = contracts.freshIfAvailable();
             if (active.hasSubscriber(cause.type(), cause.producer())) {
                 return "A consumer now subscribes to the stored events of " + cause.type() + fromProducer;
             }

@@ -127,7 +127,7 @@ class SeverityRule {
 
         Set<Incident> findCritical() {
             Set<Incident> critical = new HashSet<>();
-            for (ConsumerContract consumer : contracts.current().all()) {
+            for (ConsumerContract consumer : contracts.freshIfAvailable().all()) {
                 judge(findFailuresOf(consumer)).ifPresent(critical::add);
             }
             lastReceipts.stream()
@@ -199,7 +199,7 @@ class SeverityRule {
             if (incident.kind() != IncidentKind.CONSUMER_STALLED) {
                 return false;
             }
-            List<ConsumerContract> consumers = contracts.current().all().stream()
+            List<ConsumerContract> consumers = contracts.freshIfAvailable().all().stream()
                     .filter(consumer -> incident.subject().equals(consumer.deliverTo()))
                     .toList();
             boolean isWaiting = !paused.containsAll(messages.findPostponing(incident.subject()));

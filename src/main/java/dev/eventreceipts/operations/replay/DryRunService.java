@@ -76,7 +76,7 @@ public class DryRunService {
      * event, and the consumers that have subscribed to its type since.
      */
     List<StoredInput> readForReplay(List<Rejection> rejections) {
-        Contracts snapshot = contracts.confirmed();
+        Contracts snapshot = contracts.fresh();
         return rejections.stream()
                 .map(rejection -> read(rejection, snapshot, event -> verdictsInReplay(rejection, event, snapshot)))
                 .toList();
@@ -88,7 +88,7 @@ public class DryRunService {
      * consumers cannot keep a rejection open.
      */
     List<StoredInput> readForOwnConsumer(List<Rejection> rejections) {
-        Contracts snapshot = contracts.confirmed();
+        Contracts snapshot = contracts.fresh();
         return rejections.stream()
                 .map(rejection -> read(rejection, snapshot, event -> ownVerdicts(rejection, event, snapshot)))
                 .toList();

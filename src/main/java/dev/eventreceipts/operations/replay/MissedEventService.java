@@ -119,7 +119,7 @@ public class MissedEventService implements IncidentDetector {
         List<ReplayJob> finished = findFinishedReplays(gap);
         boolean isCurrent =
                 stored.isPresent() && !lastEndOf(finished).isAfter(stored.get().lastReplayAt());
-        if (isCurrent || contracts.current().find(gap.consumer()).isEmpty()) {
+        if (isCurrent || contracts.freshIfAvailable().find(gap.consumer()).isEmpty()) {
             return stored;
         }
         if (clock.instant().isBefore(gap.to().plus(RECORDING_TIME))) {

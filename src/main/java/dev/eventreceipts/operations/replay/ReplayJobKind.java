@@ -107,7 +107,7 @@ class ReplayJobKind implements JobKind<Selection> {
     }
 
     private Step findEvents(Job job, EventFilter filter, Paging paging) {
-        Contracts snapshot = contracts.confirmed();
+        Contracts snapshot = contracts.fresh();
         ConsumerContract consumer = snapshot.find(filter.consumer()).orElse(null);
         if (consumer == null) {
             return waitForContract(job, filter, paging);
@@ -142,7 +142,7 @@ class ReplayJobKind implements JobKind<Selection> {
     }
 
     ReplayPreview preview(EventFilter filter, Duration timeLimit, Predicate<Item> isCounted) {
-        Contracts snapshot = contracts.confirmed();
+        Contracts snapshot = contracts.fresh();
         ConsumerContract consumer = snapshot.find(filter.consumer())
                 .orElseThrow(() -> new ProblemException(
                         ProblemType.INVALID_PARAMETER, "consumer must be the id of an active contract."));

@@ -86,7 +86,8 @@ class UnfitMessageRetrier {
     }
 
     private List<UUID> findFitting(List<OutboxMessage> page, ConsumerContract declared) {
-        ConsumerContract active = contracts.current().find(declared.id()).orElse(declared);
+        ConsumerContract active =
+                contracts.freshIfAvailable().find(declared.id()).orElse(declared);
         return page.stream()
                 .filter(message -> !message.receipt().event().dataRemoved())
                 .filter(message -> fits(message.receipt(), declared) && fits(message.receipt(), active))

@@ -175,7 +175,7 @@ public class EventTypeService {
     }
 
     private List<String> consumers(String type, Predicate<ConsumerContract> condition) {
-        return contracts.current().all().stream()
+        return contracts.freshIfAvailable().all().stream()
                 .filter(contract -> contract.subscribesTo(type) && condition.test(contract))
                 .map(ConsumerContract::id)
                 .toList();
@@ -189,7 +189,7 @@ public class EventTypeService {
         if (row.kind().versionName() != null) {
             return row.kind().version();
         }
-        return contracts.current().find(row.kind().consumer()).stream()
+        return contracts.freshIfAvailable().find(row.kind().consumer()).stream()
                 .flatMap(contract -> contract.acceptedVersions(row.kind().type()).stream())
                 .filter(version -> version.isNamed(LongNode.valueOf(row.kind().schemaVersion())))
                 .map(AcceptedVersion::nameOrNumber)

@@ -195,7 +195,11 @@ class QueryController {
     @GetMapping("/consumers")
     Consumers listConsumers() {
         return new Consumers(
-                new Page<>(contracts.current().all().stream().map(this::toView).toList(), null),
+                new Page<>(
+                        contracts.freshIfAvailable().all().stream()
+                                .map(this::toView)
+                                .toList(),
+                        null),
                 contracts.problem().orElse(null));
     }
 
@@ -210,7 +214,7 @@ class QueryController {
     }
 
     private ConsumerContract findContract(String id) {
-        return contracts.current().find(id).orElseThrow(() -> ProblemException.notFound("consumer"));
+        return contracts.freshIfAvailable().find(id).orElseThrow(() -> ProblemException.notFound("consumer"));
     }
 
     /** Who sends what to a consumer, by source and schema version. */

@@ -69,14 +69,14 @@ class MessageRouter {
      * the contract that is active in the database, so that an instance with the right code sends its messages.
      */
     List<ConsumerContract> findConsumersOf(String target) {
-        return contracts.current().all().stream()
+        return contracts.freshIfAvailable().all().stream()
                 .filter(contract -> target.equals(contract.deliverTo()) && !contracts.hasOtherListener(contract.id()))
                 .toList();
     }
 
     /** The consumers whose active contracts name any target. */
     List<String> findConsumersWithTarget() {
-        return contracts.current().all().stream()
+        return contracts.freshIfAvailable().all().stream()
                 .filter(contract -> contract.deliverTo() != null)
                 .map(ConsumerContract::id)
                 .toList();
@@ -94,7 +94,7 @@ class MessageRouter {
     @Nullable
     String findTargetOf(String consumer) {
         return contracts
-                .current()
+                .freshIfAvailable()
                 .find(consumer)
                 .map(ConsumerContract::deliverTo)
                 .orElse(null);

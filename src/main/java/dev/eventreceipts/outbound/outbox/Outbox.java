@@ -85,7 +85,7 @@ public class Outbox implements SmartLifecycle, HealthIndicator {
      */
     @EventListener
     void wakeUpWorkers(Ledger.MessagesRecorded recorded) {
-        Contracts active = contracts.cached();
+        Contracts active = contracts.lastLoaded();
         for (String consumer : recorded.consumers()) {
             active.find(consumer)
                     .map(ConsumerContract::deliverTo)

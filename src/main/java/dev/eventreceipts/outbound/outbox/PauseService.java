@@ -68,7 +68,7 @@ public class PauseService implements SmartInitializingSingleton {
     public void pause(String consumer, String operator, @Nullable String reason) {
         ProblemType.INVALID_PARAMETER.throwIf(
                 contracts
-                        .current()
+                        .freshIfAvailable()
                         .find(consumer)
                         .filter(contract -> contract.deliverTo() == null)
                         .isPresent(),
@@ -152,7 +152,7 @@ public class PauseService implements SmartInitializingSingleton {
 
     /** Whether the paused consumer no longer exists, for example after a rollback. */
     boolean hasConsumerEnded(Pause pause) {
-        return contracts.current().find(pause.consumer).isEmpty();
+        return contracts.freshIfAvailable().find(pause.consumer).isEmpty();
     }
 
     public Set<String> findPaused() {

@@ -180,7 +180,7 @@ public class TargetStatusService {
     }
 
     private List<BlockedKey> findBlockedKeys(String target) {
-        boolean isStrict = contracts.current().all().stream()
+        boolean isStrict = contracts.freshIfAvailable().all().stream()
                 .filter(contract -> target.equals(contract.deliverTo()))
                 .map(ConsumerContract::order)
                 .anyMatch(order -> order != null && order.mode() == EventOrder.STRICT);
@@ -191,7 +191,7 @@ public class TargetStatusService {
         return messages.findBlocking(target).stream()
                 .map(head -> new BlockedKey(
                         messages.findWithDataById(head.id())
-                                .flatMap(loaded -> loaded.findKey(contracts.current()))
+                                .flatMap(loaded -> loaded.findKey(contracts.freshIfAvailable()))
                                 .orElse(""),
                         head.view(),
                         counts.countWaiting(Objects.requireNonNull(head.headOf()))))

@@ -140,7 +140,7 @@ final class HandlerSender implements Sender {
         if (hanging.holdsBack(batch)) {
             return failures.stillHanging();
         }
-        Contracts active = contracts.current();
+        Contracts active = contracts.freshIfAvailable();
         try {
             List<Handler.Input> inputs = batch.items().stream()
                     .map(item -> toInput(item.message(), active))

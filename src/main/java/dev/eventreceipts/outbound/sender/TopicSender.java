@@ -70,7 +70,7 @@ final class TopicSender implements Sender {
     public AttemptResult send(MessageBatch batch) throws InterruptedException {
         OutboxMessage message = batch.single().message();
         EventSpan span = batch.single().span();
-        ValidEvent event = target.eventOf(message, contracts.current());
+        ValidEvent event = target.eventOf(message, contracts.freshIfAvailable());
         var record = toRecord(findKey(message, event), event);
         span.handOver("send", Kind.PRODUCER)
                 .forEach((name, value) -> record.headers().add(name, utf8(value)));
@@ -99,7 +99,7 @@ final class TopicSender implements Sender {
      */
     private byte @Nullable [] findKey(OutboxMessage message, ValidEvent event) {
         String received = ValidEvent.toPartitionKey(event.recordKey());
-        String key = message.findKey(contracts.current())
+        String key = message.findKey(contracts.freshIfAvailable())
                 .or(() -> Optional.ofNullable(received))
                 .or(() -> Optional.ofNullable(event.attribute(ValidEvent.PARTITION_KEY)))
                 .orElse(event.subject());

@@ -621,7 +621,7 @@ class ForwardIntegrationTests {
             try (RunningReceiver newer =
                     start(database, LINE, FORWARD_LINE, "--event-receipts.producers.github.forward-to=${service}")) {
                 await().until(() -> old.bean(ContractRegistry.class)
-                        .current()
+                        .freshIfAvailable()
                         .find("forward-github")
                         .isPresent());
 

@@ -420,7 +420,7 @@ class RollbackIntegrationTests {
             ContractRegistry contracts = running.bean(ContractRegistry.class);
             contracts.reload();
             await().atMost(PATIENCE)
-                    .until(() -> contracts.current().find(consumer).isEmpty());
+                    .until(() -> contracts.freshIfAvailable().find(consumer).isEmpty());
         }
 
         private Response send(String type, String text) {

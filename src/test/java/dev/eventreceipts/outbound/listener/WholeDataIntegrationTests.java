@@ -60,8 +60,12 @@ class WholeDataIntegrationTests {
         withoutCode = new Deployment(database, NoListeners.class, shop);
         withCode = new Deployment(database, Orders.class, shop);
         await().atMost(Duration.ofSeconds(30))
-                .until(() ->
-                        withoutCode.bean(ContractRegistry.class).current().all().size() == 5);
+                .until(() -> withoutCode
+                                .bean(ContractRegistry.class)
+                                .freshIfAvailable()
+                                .all()
+                                .size()
+                        == 5);
     }
 
     @AfterAll
