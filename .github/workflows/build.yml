@@ -21,6 +21,8 @@ jobs:
           - { name: core, java: 25, arguments: verify }
           - { name: extended, java: 17, arguments: -Pextended verify }
           - { name: faults, java: 25, arguments: -Pfaults verify -Dit.groups=short }
+          - { name: hosts, java: 17, arguments: -Phosts verify }
+          - { name: browser, java: 17, arguments: "test -Dtest='*BrowserTests'" }
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
