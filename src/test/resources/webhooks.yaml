@@ -1,4 +1,4 @@
-# For WebhookIntegrationTests. The token is shop-token, the password ada-password.
+# For AbstractWebhookIntegrationTests. The token is shop-token, the password ada-password.
 event-receipts:
   producers:
     stripe: { secrets: [whsec_old-secret, "whsec_new-secret\n"] }

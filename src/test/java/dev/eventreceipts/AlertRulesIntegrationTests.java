@@ -3,16 +3,20 @@ package dev.eventreceipts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.http.HttpHeaders;
 
 /** promtool checks the rules and the dashboard's queries. This test compares their metrics with a real receiver. */
 class AlertRulesIntegrationTests {
@@ -42,17 +46,19 @@ class AlertRulesIntegrationTests {
                         "--event-receipts.targets.mail.idempotent=true",
                         "--event-receipts.targets.billing.url=http://127.0.0.1:1/",
                         "--event-receipts.targets.billing.idempotent=true")) {
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
-            headers.putAll(Map.of("ce-type", "billing", "ce-source", "urn:checkout:shop:1"));
+            Map<String, String> headers = EventBuilder.order()
+                    .type("billing")
+                    .source("urn:checkout:shop:1")
+                    .headers();
             for (String token : List.of("shop-token", "wrong")) {
-                running.client().as("Bearer " + token).post("/events", headers, Receiver.data(1, "paid"));
+                running.client().as("Bearer " + token).post("/events", headers, ReceiverClient.data(1, "paid"));
             }
             // A rejection opens an incident at once. The unreachable target would need several attempts for that.
-            headers.put("ce-id", Receiver.newId());
-            running.client().as("Bearer shop-token").post("/events", headers, Receiver.data(9, "paid"));
-            Receiver bob = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("bob", "bob-password", null));
+            headers.put("ce-id", ReceiverClient.newId());
+            running.client().as("Bearer shop-token").post("/events", headers, ReceiverClient.data(9, "paid"));
+            ReceiverClient bob = running.client().asOperator("bob");
 
-            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 running.runTasksOf("OutboxMetrics");
                 assertThat(bob.get("/actuator/prometheus").text()).contains(metrics);
             });

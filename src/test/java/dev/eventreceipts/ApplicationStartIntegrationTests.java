@@ -3,7 +3,10 @@ package dev.eventreceipts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,7 +30,7 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 @ExtendWith(OutputCaptureExtension.class)
 class ApplicationStartIntegrationTests {
 
-    private static final String PAID = Receiver.data(1, "paid");
+    private static final String PAID = ReceiverClient.data(1, "paid");
     private static final String TRIAL = "H2, the database for trials";
 
     @EnableAutoConfiguration(
@@ -59,12 +62,12 @@ class ApplicationStartIntegrationTests {
     @Test
     void applicationWithoutCredentialsTrustsNoLocalRequest(CapturedOutput log) {
         try (var application = startApplication()) {
-            Receiver stranger = client(application);
+            ReceiverClient stranger = client(application);
 
             assertThat(stranger.get("/events.jsonl").status()).isEqualTo(401);
             assertThat(stranger.post("/replays", Map.of(), "{}").status()).isEqualTo(401);
             assertThat(stranger.get("/console").headers().get("Location")).endsWith("/console/login");
-            Response delivery = stranger.binary(Receiver.newId(), PAID);
+            Response delivery = stranger.binary(ReceiverClient.newId(), PAID);
             assertThat(delivery.status()).isEqualTo(401);
             assertThat(delivery.at("/detail")).contains("event-receipts.producers", "event-receipts.trust-localhost");
 
@@ -79,8 +82,8 @@ class ApplicationStartIntegrationTests {
     @Test
     void applicationHasNeitherTheSampleContractNorItsBoundary(CapturedOutput log) {
         try (var application = startApplication("event-receipts.trust-localhost=true")) {
-            Receiver receiver = client(application);
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
+            ReceiverClient receiver = client(application);
+            Map<String, String> headers = ReceiverClient.headers(ReceiverClient.newId());
             assertThat(receiver.post("/events", headers, PAID).reason()).isEqualTo("type-not-in-contract");
             headers.put("ce-source", "urn:elsewhere");
             assertThat(receiver.post("/events", headers, PAID).reason()).isEqualTo("type-not-in-contract");
@@ -96,15 +99,14 @@ class ApplicationStartIntegrationTests {
     void programWithProducersGeneratesAPasswordAndWarnsOfTheTrialDatabase(CapturedOutput log) {
         try (var program = RunningReceiver.start(
                 OnH2.Database.newDatabase(), "--event-receipts.producers.github.secrets=7c1e5b0d94a3f2688e41d7b6")) {
-            Receiver stranger = program.client();
+            ReceiverClient stranger = program.client();
             assertThat(stranger.get("/receipts").status()).isEqualTo(401);
             assertThat(stranger.post("/webhooks/github/", Map.of(), "{}").at("/detail"))
                     .startsWith("Webhook of github");
             assertThat(stranger.get("/console/login").text()).contains(TRIAL);
             assertThat(log).contains(TRIAL, "Only the sample contract", ":" + program.port() + "/webhooks/github");
 
-            Response replay = stranger.as(generatedLogin(log))
-                    .post("/replays", Map.of("Content-Type", "application/json"), "{\"rejections\": {}}");
+            Response replay = stranger.as(generatedLogin(log)).postJson("/replays", "{\"rejections\": {}}");
             assertThat(replay.status()).isEqualTo(202);
         }
     }
@@ -128,9 +130,9 @@ class ApplicationStartIntegrationTests {
                 .run();
     }
 
-    private static Receiver client(ConfigurableApplicationContext application) {
+    private static ReceiverClient client(ConfigurableApplicationContext application) {
         int port = application.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
-        return new Receiver(port).below("/event-receipts");
+        return new ReceiverClient(port).below("/event-receipts");
     }
 
     private static String generatedLogin(CapturedOutput log) {

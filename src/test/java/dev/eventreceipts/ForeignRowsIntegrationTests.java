@@ -5,11 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.core.traffic.GapCause;
 import dev.eventreceipts.core.traffic.ProducerActivity;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.support.job.JobRetention;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -21,15 +22,12 @@ import org.springframework.jdbc.core.JdbcTemplate;
  */
 class ForeignRowsIntegrationTests {
 
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-
     private static RunningReceiver running;
-    private static Receiver client;
+    private static ReceiverClient client;
     private static JdbcTemplate jdbc;
 
     static class Orders {
-        @WebhookListener(id = "orders", type = Receiver.TYPE, key = "subject")
+        @WebhookListener(id = "orders", type = ReceiverClient.TYPE, key = "subject")
         void on() {}
     }
 
@@ -64,9 +62,9 @@ class ForeignRowsIntegrationTests {
                 values (gen_random_uuid(), now(), 1, 1, 'later', '', '', '', '', 'NOTHING'),
                     (gen_random_uuid(), now(), 1, 1, 'producer-silent', '', '', '', '', 'LATER')""");
 
-        client.binary(Receiver.newId(), Receiver.data(7, "paid"));
+        client.binary(ReceiverClient.newId(), ReceiverClient.data(7, "paid"));
 
-        await().atMost(PATIENCE).until(() -> client.get("/incidents").text().contains("schema version 7"));
+        await().until(() -> client.get("/incidents").text().contains("schema version 7"));
         assertPagesWork("/console");
         assertThat(readTexts("select kind from event_receipts_incident where closed_at is null"))
                 .contains("later");
@@ -103,10 +101,10 @@ class ForeignRowsIntegrationTests {
                 from (values ('later', 'RUNNING', '{}'), ('replay', 'LATER', '{"rejections":{}}'),
                     ('replay', 'RUNNING', '{"later":{}}'), ('replay', 'RUNNING', '{"rejections":{"later":1}}')) job (kind, state, selection)""");
 
-        String own = client.post("/replays", JSON, "{\"rejections\":{\"type\":\"none\"}}")
+        String own = client.postJson("/replays", "{\"rejections\":{\"type\":\"none\"}}")
                 .at("/href");
 
-        await().atMost(PATIENCE).until(() -> client.get(own).at("/state").equals("finished"));
+        await().until(() -> client.get(own).at("/state").equals("finished"));
         assertThat(
                         readTexts(
                                 "select state from event_receipts_job where operator = 'later' and next_step_at < now() - interval '1 hour'"))
@@ -128,8 +126,8 @@ class ForeignRowsIntegrationTests {
 
     @Test
     void unknownReasonAndActionAreShown() {
-        String rejection =
-                client.binary(Receiver.newId(), Receiver.data(8, "paid")).at("/rejection");
+        String rejection = client.binary(ReceiverClient.newId(), ReceiverClient.data(8, "paid"))
+                .at("/rejection");
         jdbc.update("""
                 update event_receipts_rejection set reason = 'later', state = 'later', cause = 1,
                     violations = '[{"reason":"later","detail":"","later":1}]' where schema_version = '8'""");
@@ -143,10 +141,9 @@ class ForeignRowsIntegrationTests {
     }
 
     private static String deliver() {
-        String receipt =
-                client.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/1/id"); // 0 is the sample
-        await().atMost(PATIENCE)
-                .until(() -> client.get("/receipts/" + receipt).at("/outcome").equals("delivered"));
+        String receipt = client.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
+                .at("/receipts/1/id"); // 0 is the sample
+        await().until(() -> client.get("/receipts/" + receipt).at("/outcome").equals("delivered"));
         return receipt;
     }
 

@@ -3,13 +3,19 @@ package dev.eventreceipts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.io.IOException;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -37,16 +43,15 @@ class HostTests {
     private static final Path JAR = PackagedReceiver.jar(HOSTS.resolve("crowded-with-receiver/target"));
     private static final String PATH = "/event-receipts";
     private static final String ALLOW_IN_MEMORY = "EVENTRECEIPTS_DATABASE_ALLOWINMEMORY";
-    private static final String PAID = Receiver.data(1, "paid");
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
+    private static final String PAID = ReceiverClient.data(1, "paid");
 
     @TempDir
     private static Path directory;
 
     private static PackagedReceiver without;
     private static PackagedReceiver with;
-    private static Receiver user;
-    private static Receiver operator;
+    private static ReceiverClient user;
+    private static ReceiverClient operator;
 
     @BeforeAll
     static void start() {
@@ -91,8 +96,8 @@ class HostTests {
         operator.get("/openapi.json"); // springdoc has static state
         List<String> answers = Stream.of(with, without)
                 .map(host -> {
-                    Receiver client = host.client().as(basic(name)).withoutValidation();
-                    Response response = body == null ? client.get(path) : client.post(path, JSON, body);
+                    ReceiverClient client = host.client().as(basic(name)).withoutValidation();
+                    Response response = body == null ? client.get(path) : client.postJson(path, body);
                     assertThat(response.status()).isEqualTo(status);
                     response.headers()
                             .replaceAll((header, value) ->
@@ -107,11 +112,13 @@ class HostTests {
     @ParameterizedTest
     @ValueSource(strings = {"paid", "fails-once"})
     void handlerWritesOneRowForWhatTheHostSendsTwice(String status) {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
 
-        assertThat(user.post("/checkout/" + id, JSON, Receiver.data(1, status)).text())
+        assertThat(user.postJson("/checkout/" + id, ReceiverClient.data(1, status))
+                        .text())
                 .isEqualTo("201");
-        assertThat(user.post("/checkout/" + id, JSON, Receiver.data(1, status)).text())
+        assertThat(user.postJson("/checkout/" + id, ReceiverClient.data(1, status))
+                        .text())
                 .isEqualTo("200");
 
         assertOneSale(user, id);
@@ -131,19 +138,19 @@ class HostTests {
 
     @Test
     void converterOfTheSdkLosesItsHeadersWithoutBuffering() {
-        assertThat(user.post("/checkout/streamed?buffered=false", JSON, PAID).text())
+        assertThat(user.postJson("/checkout/streamed?buffered=false", PAID).text())
                 .isEqualTo("400");
         assertThat(operator.get("/rejections").text()).contains("missing-id");
     }
 
     @Test
     void decisionsAreCommittedWithoutAutoCommit() {
-        assertThat(user.post("/checkout/rejected", JSON, Receiver.data(2, "paid"))
+        assertThat(user.postJson("/checkout/rejected", ReceiverClient.data(2, "paid"))
                         .text())
                 .isEqualTo("422");
         String rejection = "/rejections/" + operator.get("/rejections").at("/items/0/id");
 
-        operator.post(rejection + "/dismiss", JSON, "{\"reason\":\"a test event\"}");
+        operator.postJson(rejection + "/dismiss", "{\"reason\":\"a test event\"}");
 
         assertThat(operator.get(rejection).text()).contains("dismissed");
         await().untilAsserted(() -> assertThat(operator.get("/audit").text()).contains("a test event"));
@@ -235,7 +242,7 @@ class HostTests {
                         "false"))) {
             assertWorksOnThisMachineOnly(host.client(), "", "");
 
-            Receiver carl = host.client().as(basic("carl"));
+            ReceiverClient carl = host.client().as(basic("carl"));
             assertThat(carl.get("/").text()).contains("Acme");
             assertThat(carl.get("/console").status()).isEqualTo(418);
             assertThat(carl.get("/openapi.json").status()).isEqualTo(418);
@@ -250,7 +257,7 @@ class HostTests {
                 OnH2.Database.newDatabase(),
                 "--spring.config.import=classpath:secured.yaml",
                 "--management.server.port=" + port)) {
-            Receiver actuator = new Receiver(port).below("/actuator");
+            ReceiverClient actuator = new ReceiverClient(port).below("/actuator");
 
             assertThat(actuator.get("/health/readiness").status()).isEqualTo(200);
             assertThat(actuator.get("/prometheus").status()).isEqualTo(401);
@@ -272,8 +279,8 @@ class HostTests {
         }
     }
 
-    private static void assertWorksOnThisMachineOnly(Receiver server, String contextPath, String path) {
-        Receiver receiver = server.below(contextPath + path);
+    private static void assertWorksOnThisMachineOnly(ReceiverClient server, String contextPath, String path) {
+        ReceiverClient receiver = server.below(contextPath + path);
         String link = receiver.binary("local", PAID).headers().get("Location");
         assertThat(link).startsWith(contextPath + path + "/receipts/");
         assertThat(Instant.parse(server.get(link).at("/recordedAt"))).isAfter("2002-01-01T00:00:00Z");
@@ -281,17 +288,15 @@ class HostTests {
         assertThat(server.get(contextPath + "/sales").status()).isEqualTo(401);
         assertProblem(receiver.get("/receipts/a/b"), 404);
 
-        Map<String, String> proxied = Receiver.headers("proxied");
+        Map<String, String> proxied = ReceiverClient.headers("proxied");
         proxied.put("X-Forwarded-For", "127.0.0.1, 203.0.113.9"); // the sender has written the first
         assertProblem(receiver.post("/events", proxied, PAID), 403);
         assertProblem(receiver.post("/replays", proxied, "{}"), 403);
     }
 
-    private static void assertOneSale(Receiver shop, String id) {
-        await().atMost(Duration.ofMinutes(1))
-                .untilAsserted(() -> assertThat(shop.get("/sales").text())
-                        .containsOnlyOnce(id)
-                        .contains("\"order_id\":\"order-104\""));
+    private static void assertOneSale(ReceiverClient shop, String id) {
+        await().untilAsserted(() ->
+                assertThat(shop.get("/sales").text()).containsOnlyOnce(id).contains("\"order_id\":\"order-104\""));
     }
 
     private static void assertProblem(Response response, int status) {
@@ -311,10 +316,7 @@ class HostTests {
     }
 
     private static WebClient browser() {
-        WebClient browser = new WebClient();
-        browser.getOptions().setJavaScriptEnabled(false);
-        browser.getOptions().setCssEnabled(false);
-        return browser;
+        return Browsers.withoutScripts();
     }
 
     private static HtmlPage logIn(HtmlPage page, String name) throws IOException {

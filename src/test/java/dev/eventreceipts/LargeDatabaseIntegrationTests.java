@@ -3,10 +3,16 @@ package dev.eventreceipts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.LargeDatabase;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RowsRead;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.operations.replay.DismissalService;
 import dev.eventreceipts.operations.retention.ManualRetention;
 import dev.eventreceipts.operations.search.RejectionFilter;
@@ -52,7 +58,7 @@ class LargeDatabaseIntegrationTests {
         final String url = PostgresServer.newDatabase();
         final JdbcClient jdbc = JdbcClient.create(new DriverManagerDataSource(url, "postgres", "postgres"));
         RunningReceiver running;
-        Receiver receiver;
+        ReceiverClient receiver;
         private RowsRead before;
 
         /**
@@ -128,7 +134,7 @@ class LargeDatabaseIntegrationTests {
 
         private static final String LARGEST_INCIDENT =
                 "?reason=schema-version-not-accepted&consumer=orders-projection@1&producer=shop&schemaVersion=3&type="
-                        + Receiver.TYPE;
+                        + ReceiverClient.TYPE;
 
         private final AtomicInteger mails = new AtomicInteger();
         private WebServer mail;
@@ -170,11 +176,11 @@ class LargeDatabaseIntegrationTests {
 
         @Test
         void deliveriesAndScheduledTasksReadLittleOfTheHistory() {
-            assertThat(receiver.binary("new", Receiver.data(1, "paid")).status())
+            assertThat(receiver.binary("new", ReceiverClient.data(1, "paid")).status())
                     .isEqualTo(201);
-            assertThat(receiver.binary("new", Receiver.data(1, "paid")).status())
+            assertThat(receiver.binary("new", ReceiverClient.data(1, "paid")).status())
                     .isEqualTo(200);
-            assertThat(receiver.binary("new", Receiver.data(9, "paid")).status())
+            assertThat(receiver.binary("new", ReceiverClient.data(9, "paid")).status())
                     .isEqualTo(422);
             runScheduledTasks();
 
@@ -254,8 +260,7 @@ class LargeDatabaseIntegrationTests {
 
             String replay = send("POST /replays " + selection).at("/href");
 
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> receiver.get(replay).at("/state").equals("finished"));
+            await().until(() -> receiver.get(replay).at("/state").equals("finished"));
             assertThat(receiver.get(replay).body().path("done").intValue()).isEqualTo(RARE_EVENTS);
             assertThat(rowsRead().ofHistory()).isLessThan(EVENTS);
         }
@@ -273,7 +278,7 @@ class LargeDatabaseIntegrationTests {
                     .update();
             beginCounting();
 
-            await().atMost(Duration.ofMinutes(1)).until(() -> mails.get() >= 2 * ofEach);
+            await().until(() -> mails.get() >= 2 * ofEach);
 
             assertThat(rowsRead().ofHistory()).isLessThan(EVENTS / 10);
             assertThat(receiver.get("/actuator/health/readiness").status()).isEqualTo(200);

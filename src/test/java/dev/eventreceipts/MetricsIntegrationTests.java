@@ -3,26 +3,27 @@ package dev.eventreceipts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.http.HttpHeaders;
 
 /** What Prometheus reads from a receiver that exports no traces. */
 class MetricsIntegrationTests {
 
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
-
     private static WebServer target;
     private static RunningReceiver running;
-    private static Receiver ada;
+    private static ReceiverClient ada;
 
     @BeforeAll
     static void start(@TempDir Path contracts) throws IOException {
@@ -40,7 +41,7 @@ class MetricsIntegrationTests {
                 "--event-receipts.producers.github.secrets=made-up-secret",
                 "--event-receipts.targets.billing.url=" + target.url(),
                 "--event-receipts.targets.billing.idempotent=true");
-        ada = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", null));
+        ada = running.client().asOperator("ada");
     }
 
     @AfterAll
@@ -54,10 +55,9 @@ class MetricsIntegrationTests {
         String receipt = deliver("shop-token", "200").headers().get("Location");
         deliver("shop-token", "422");
         String message = "/messages/" + receipt.substring(receipt.lastIndexOf('/') + 1);
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> ada.post(message + "/resend", JSON, "{\"reason\":\"test\",\"processAgain\":true}")
-                                .status()
-                        == 200);
+        await().until(() -> ada.postJson(message + "/resend", "{\"reason\":\"test\",\"processAgain\":true}")
+                        .status()
+                == 200);
 
         awaitSeries(
                 "deliveries_total{consumer='invoices',producer='shop',reason='none',state='effect-recorded'} 2",
@@ -69,14 +69,12 @@ class MetricsIntegrationTests {
 
     @Test
     void failedAuthenticationNamesOnlyConfiguredProducers() {
-        running.client().post("/webhooks/evil", JSON, "{}");
-        running.client().post("/webhooks/github/evil", JSON, "{}");
+        running.client().postJson("/webhooks/evil", "{}");
+        running.client().postJson("/webhooks/github/evil", "{}");
         running.client().post("/webhooks/github", Map.of("X-Hub-Signature-256", "sha256=00"), "{}");
         deliver("evil", "200");
         deliver("vault-token", "200"); // This producer must also sign.
-        running.client()
-                .as("Basic " + HttpHeaders.encodeBasicAuth("evil", "evil", null))
-                .get("/receipts");
+        running.client().asOperator("evil", "evil").get("/receipts");
 
         awaitSeries(
                 "authentication_failures_total{producer='github',reason=",
@@ -94,20 +92,22 @@ class MetricsIntegrationTests {
                 .header("traceparent", "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01")
                 .build());
 
-        await().atMost(Duration.ofSeconds(30)).until(() -> scrape().contains("uri=\"/receipts\""));
+        await().until(() -> scrape().contains("uri=\"/receipts\""));
         assertThat(scrape()).contains("# EOF").doesNotContain("trace_id");
     }
 
     /** @param status with which the target answers the event */
-    private static Receiver.Response deliver(String token, String status) {
-        Map<String, String> headers = Receiver.headers(Receiver.newId());
-        headers.putAll(Map.of("ce-type", "billing", "ce-source", "urn:checkout:shop:1", "ce-subject", status));
-        return running.client().as("Bearer " + token).post("/events", headers, Receiver.data(1, "paid"));
+    private static ReceiverClient.Response deliver(String token, String status) {
+        Map<String, String> headers = EventBuilder.order()
+                .type("billing")
+                .source("urn:checkout:shop:1")
+                .subject(status)
+                .headers();
+        return running.client().as("Bearer " + token).post("/events", headers, ReceiverClient.data(1, "paid"));
     }
 
     private static void awaitSeries(String... series) {
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(scrape().replace('"', '\'')).contains(List.of(series)));
+        await().untilAsserted(() -> assertThat(scrape().replace('"', '\'')).contains(List.of(series)));
     }
 
     private static String scrape() {

@@ -3,7 +3,11 @@ package dev.eventreceipts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.operations.replay.DeploymentReplay;
 import dev.eventreceipts.operations.replay.RejectionResolver;
 import jakarta.persistence.EntityManagerFactory;
@@ -30,7 +34,6 @@ class PayloadLimitIntegrationTests {
 
     private static final int EVENTS = 3;
     private static final int LARGE = 300_000;
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
     /** The most payloads that one Hibernate session has held at the same time. */
     private static final AtomicLong MOST_PAYLOADS = new AtomicLong();
@@ -39,9 +42,9 @@ class PayloadLimitIntegrationTests {
     private static final CountDownLatch RELEASED = new CountDownLatch(1);
 
     private static RunningReceiver running;
-    private static Receiver receiver;
+    private static ReceiverClient receiver;
 
-    private final String source = Receiver.SOURCE + ":" + Receiver.newId();
+    private final String source = ReceiverClient.SOURCE + ":" + ReceiverClient.newId();
 
     static class Listener {
 
@@ -92,20 +95,19 @@ class PayloadLimitIntegrationTests {
         JdbcTemplate jdbc = running.bean(JdbcTemplate.class);
         List<String> ids = deliverMany("booked", 1, 2_500_000, 201);
 
-        await().atMost(Duration.ofSeconds(30)).until(() -> !HANDLED.isEmpty());
+        await().until(() -> !HANDLED.isEmpty());
         await().during(Duration.ofSeconds(2)).until(() -> HANDLED.size() == 1);
         RELEASED.countDown();
 
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(jdbc.queryForList(
-                                "select attempts from event_receipts_outbox where state = 'confirmed'", Integer.class))
-                        .containsExactly(1, 1, 1));
+        await().untilAsserted(() -> assertThat(jdbc.queryForList(
+                        "select attempts from event_receipts_outbox where state = 'confirmed'", Integer.class))
+                .containsExactly(1, 1, 1));
         assertThat(HANDLED).containsAll(ids);
     }
 
     @Test
     void exportLoadsOneLargeEventAtATime() {
-        deliverMany(Receiver.TYPE, 1, LARGE, 201);
+        deliverMany(ReceiverClient.TYPE, 1, LARGE, 201);
 
         assertThat(receiver.get("/events.jsonl?source=" + source).text().lines())
                 .hasSize(EVENTS);
@@ -114,12 +116,12 @@ class PayloadLimitIntegrationTests {
 
     @Test
     void compatibilityCheckLoadsOneLargeEventAtATime() {
-        deliverMany(Receiver.TYPE, 1, LARGE, 201);
-        deliverMany(Receiver.TYPE, 3, LARGE, 422);
+        deliverMany(ReceiverClient.TYPE, 1, LARGE, 201);
+        deliverMany(ReceiverClient.TYPE, 3, LARGE, 422);
         String contract = "{ id: orders-projection@1, types: [%s], reads: [{ field: status, type: string }] }";
 
         Response report =
-                receiver.post("/contracts/check?source=" + source, Map.of(), contract.formatted(Receiver.TYPE));
+                receiver.post("/contracts/check?source=" + source, Map.of(), contract.formatted(ReceiverClient.TYPE));
 
         assertThat(report.status()).as(report.text()).isEqualTo(200);
         assertThat(MOST_PAYLOADS).hasValue(1);
@@ -127,10 +129,10 @@ class PayloadLimitIntegrationTests {
 
     @Test
     void incidentPageLoadsOneLargeInputAtATime() {
-        deliverMany(Receiver.TYPE, 4, LARGE, 422);
+        deliverMany(ReceiverClient.TYPE, 4, LARGE, 422);
 
         Response page = receiver.get("/console/incident?reason=schema-version-not-accepted"
-                + "&consumer=orders-projection@1&schemaVersion=4&type=" + Receiver.TYPE);
+                + "&consumer=orders-projection@1&schemaVersion=4&type=" + ReceiverClient.TYPE);
 
         assertThat(page.status()).isEqualTo(200);
         assertThat(MOST_PAYLOADS).hasValue(1);
@@ -147,7 +149,7 @@ class PayloadLimitIntegrationTests {
 
     @Test
     void replayLoadsOneLargeInputAtATime() {
-        deliverMany(Receiver.TYPE, 3, LARGE, 422);
+        deliverMany(ReceiverClient.TYPE, 3, LARGE, 422);
 
         runJob("/replays", "{\"rejections\":{\"source\":\"%s\"},\"reason\":\"test\"}".formatted(source));
 
@@ -156,9 +158,9 @@ class PayloadLimitIntegrationTests {
 
     @Test
     void resolverLoadsOneLargeInputAtATime() {
-        deliverMany(Receiver.TYPE, 3, LARGE, 422).forEach(id -> deliver(id, Receiver.TYPE, 1, LARGE, 201));
+        deliverMany(ReceiverClient.TYPE, 3, LARGE, 422).forEach(id -> deliver(id, ReceiverClient.TYPE, 1, LARGE, 201));
 
-        await().atMost(Duration.ofSeconds(30)).until(() -> {
+        await().until(() -> {
             running.bean(RejectionResolver.class).run();
             return findRejections("open").isEmpty();
         });
@@ -169,8 +171,8 @@ class PayloadLimitIntegrationTests {
     /** All searches of a step share its transaction, and therefore one session. */
     @Test
     void erasureLoadsOneLargeInputAtATimeAndMissesNone() {
-        deliverMany(Receiver.TYPE, 1, LARGE, 201);
-        deliverMany(Receiver.TYPE, 3, LARGE, 422);
+        deliverMany(ReceiverClient.TYPE, 1, LARGE, 201);
+        deliverMany(ReceiverClient.TYPE, 3, LARGE, 422);
 
         runJob("/erasures", "{\"text\":\"%s\",\"reason\":\"asked\"}".formatted(customer()));
 
@@ -186,26 +188,24 @@ class PayloadLimitIntegrationTests {
     }
 
     private static void runJob(String path, String request) {
-        Response started = receiver.post(path, JSON, request);
+        Response started = receiver.postJson(path, request);
         assertThat(started.status()).as(started.text()).isLessThan(300);
-        await().atMost(Duration.ofSeconds(60))
-                .until(() -> receiver.get(path + "/" + started.at("/id"))
-                        .at("/state")
-                        .equals("finished"));
+        await().until(() ->
+                receiver.get(path + "/" + started.at("/id")).at("/state").equals("finished"));
     }
 
     private List<String> deliverMany(String type, int version, int bytes, int status) {
-        List<String> ids = Stream.generate(Receiver::newId).limit(EVENTS).toList();
+        List<String> ids = Stream.generate(ReceiverClient::newId).limit(EVENTS).toList();
         ids.forEach(id -> deliver(id, type, version, bytes, status));
         return ids;
     }
 
     private void deliver(String id, String type, int version, int bytes, int status) {
-        Map<String, String> headers = Receiver.headers(id);
-        headers.putAll(Map.of("ce-type", type, "ce-source", source));
+        Map<String, String> headers =
+                EventBuilder.order().id(id).type(type).source(source).headers();
         String more = ",\"customer\":\"%s\",\"note\":\"%s\"}".formatted(customer(), "x".repeat(bytes));
-        Response response =
-                receiver.post("/events", headers, Receiver.data(version, "paid").replace("}", more));
+        Response response = receiver.post(
+                "/events", headers, ReceiverClient.data(version, "paid").replace("}", more));
         assertThat(response.status()).as(response.text()).isEqualTo(status);
     }
 

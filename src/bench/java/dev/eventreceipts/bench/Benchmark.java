@@ -2,7 +2,7 @@ package dev.eventreceipts.bench;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PackagedReceiver;
+import dev.eventreceipts.fixtures.PackagedReceiver;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.eventreceipts.bench;
 
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.PostgresServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.io.UncheckedIOException;

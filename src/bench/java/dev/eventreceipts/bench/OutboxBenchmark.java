@@ -1,7 +1,7 @@
 package dev.eventreceipts.bench;
 
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.WebServer;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,10 @@
 package dev.eventreceipts.bench;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,15 +78,14 @@ final class PollingBenchmark {
         return settings.toArray(String[]::new);
     }
 
-    private static void measure(String name, JdbcClient statistics, Receiver receiver, int rate)
+    private static void measure(String name, JdbcClient statistics, ReceiverClient receiver, int rate)
             throws InterruptedException {
         statistics.sql("select pg_stat_statements_reset()").query().listOfRows();
         long start = System.nanoTime();
         for (int sent = 0; sent < rate * SECONDS; sent++) {
             TimeUnit.NANOSECONDS.sleep(start + Duration.ofSeconds(sent).toNanos() / rate - System.nanoTime());
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
-            headers.put("ce-type", "ordered");
-            String data = "{\"schemaVersion\":1,\"orderId\":\"%s\"}".formatted(Receiver.newId());
+            Map<String, String> headers = EventBuilder.order().type("ordered").headers();
+            String data = "{\"schemaVersion\":1,\"orderId\":\"%s\"}".formatted(ReceiverClient.newId());
             Assert.state(receiver.post("/events", headers, data).status() == 201, "An event was not recorded");
         }
         TimeUnit.NANOSECONDS.sleep(start + Duration.ofSeconds(SECONDS).toNanos() - System.nanoTime());

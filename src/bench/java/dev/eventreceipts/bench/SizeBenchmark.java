@@ -1,8 +1,8 @@
 package dev.eventreceipts.bench;
 
-import dev.eventreceipts.LargeDatabase;
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.Receiver;
+import dev.eventreceipts.fixtures.LargeDatabase;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,12 +82,12 @@ final class SizeBenchmark {
         }
     }
 
-    private static void measureRequests(Receiver receiver) {
+    private static void measureRequests(ReceiverClient receiver) {
         measure(receiver, "/console", 1); // first, because requests() also loads this page
         LargeDatabase.requests(receiver).forEach(request -> measure(receiver, request, 5));
     }
 
-    private static void measure(Receiver receiver, String request, int times) {
+    private static void measure(ReceiverClient receiver, String request, int times) {
         List<double[]> rounds = new ArrayList<>();
         for (int round = 0; round < times; round++) {
             long start = System.nanoTime();

@@ -1,7 +1,7 @@
 package dev.eventreceipts.bench;
 
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.Receiver;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,9 +47,11 @@ final class StartTime {
         }
     }
 
-    private static boolean isRecorded(Receiver receiver) {
+    private static boolean isRecorded(ReceiverClient receiver) {
         try {
-            return receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).status() == 201;
+            return receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
+                            .status()
+                    == 201;
         } catch (UncheckedIOException e) {
             return false; // does not listen yet
         }

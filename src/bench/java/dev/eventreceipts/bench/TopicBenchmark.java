@@ -1,6 +1,6 @@
 package dev.eventreceipts.bench;
 
-import dev.eventreceipts.PackagedReceiver;
+import dev.eventreceipts.fixtures.PackagedReceiver;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -3,10 +3,9 @@ package dev.eventreceipts.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebhookListener;
-import java.time.Duration;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -89,8 +88,7 @@ class FootprintIntegrationTests {
             }
             Instant blockedAt = Instant.now();
 
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(lastRunOf(task)).isAfter(blockedAt));
+            await().untilAsserted(() -> assertThat(lastRunOf(task)).isAfter(blockedAt));
         } finally {
             release.complete(null);
         }

@@ -6,11 +6,12 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.eventreceipts.EventHandler;
 import dev.eventreceipts.EventReceipts;
-import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receipt;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.outbound.outbox.Outbox;
 import dev.eventreceipts.test.TestReceipts;
 import io.cloudevents.CloudEvent;
@@ -80,7 +81,7 @@ class HostApplicationIntegrationTests {
     private static String url;
     private static JdbcTemplate database;
     private static ConfigurableApplicationContext application;
-    private static Receiver receiver;
+    private static ReceiverClient receiver;
 
     /** A bean that handlers need, in the phase that a {@link SmartLifecycle} has by default. */
     static class Mailer implements SmartLifecycle {
@@ -238,7 +239,7 @@ class HostApplicationIntegrationTests {
                 .properties("event-receipts.targets.hasty.timeout=2s")
                 .run();
         int port = application.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
-        receiver = new Receiver(port).below("/event-receipts");
+        receiver = new ReceiverClient(port).below("/event-receipts");
     }
 
     @AfterAll
@@ -260,16 +261,15 @@ class HostApplicationIntegrationTests {
 
     /** Returns the event's id. */
     private static String deliver(String consumer, String subject) {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         assertThat(post(id, consumer, subject).status()).isEqualTo(201);
         return id;
     }
 
     private static Response post(String id, String consumer, String subject) {
-        Map<String, String> headers = Receiver.headers(id);
-        headers.put("ce-type", consumer);
-        headers.put("ce-subject", subject);
-        return receiver.post("/events", headers, Receiver.data(1, "paid"));
+        Map<String, String> headers =
+                EventBuilder.order().id(id).type(consumer).subject(subject).headers();
+        return receiver.post("/events", headers, ReceiverClient.data(1, "paid"));
     }
 
     private static List<String> handlersOf(String event) {
@@ -277,8 +277,7 @@ class HostApplicationIntegrationTests {
     }
 
     private static void awaitHandlers(String event, String... handlers) {
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(handlersOf(event)).containsExactlyInAnyOrder(handlers));
+        await().untilAsserted(() -> assertThat(handlersOf(event)).containsExactlyInAnyOrder(handlers));
     }
 
     @Test
@@ -291,7 +290,7 @@ class HostApplicationIntegrationTests {
         String event = deliver("audit", "order");
 
         Auditor auditor = application.getBean(Auditor.class);
-        await().atMost(Duration.ofSeconds(30)).until(() -> auditor.seen.containsKey(event));
+        await().until(() -> auditor.seen.containsKey(event));
         List<Receipt> seen = auditor.seen.getOrDefault(event, List.of());
         assertThat(seen).extracting(Receipt::attempt).containsExactly(1, 0, 0);
         assertThat(seen)
@@ -299,7 +298,7 @@ class HostApplicationIntegrationTests {
                 .containsOnly(seen.get(0));
         Receipt receipt = seen.get(0);
         assertThat(receipt.consumer()).isEqualTo("audit");
-        assertThat(receipt.source()).isEqualTo(Receiver.SOURCE);
+        assertThat(receipt.source()).isEqualTo(ReceiverClient.SOURCE);
         assertThat(receipt.eventId()).isEqualTo(event);
         assertThat(receipt.type()).isEqualTo("audit");
         assertThat(receipt.subject()).isEqualTo("order");
@@ -309,12 +308,12 @@ class HostApplicationIntegrationTests {
 
     @Test
     void applicationFindsReceiptsOutsideATransaction() {
-        String event = Receiver.newId();
+        String event = ReceiverClient.newId();
         UUID id = UUID.fromString(post(event, "first", "order").at("/receipts/0/id"));
         EventReceipts receipts = application.getBean(EventReceipts.class);
 
         assertThat(receipts.findById(id)).map(Receipt::eventId).contains(event);
-        assertThat(receipts.findByEvent(Receiver.SOURCE, event))
+        assertThat(receipts.findByEvent(ReceiverClient.SOURCE, event))
                 .map(Receipt::id)
                 .containsExactly(id);
         assertThat(receipts.findById(UUID.randomUUID())).isEmpty();
@@ -330,9 +329,8 @@ class HostApplicationIntegrationTests {
     void handlerMayChangeTheSearchPath() {
         String event = deliver("first", "tenant");
 
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(database.queryForList("select event from tenant.handled", String.class))
-                        .containsExactly(event));
+        await().untilAsserted(() -> assertThat(database.queryForList("select event from tenant.handled", String.class))
+                .containsExactly(event));
     }
 
     @Test
@@ -343,9 +341,7 @@ class HostApplicationIntegrationTests {
         }
 
         // The fourth connection goes only to a handler that has none.
-        await().atMost(Duration.ofSeconds(30))
-                .during(Duration.ofSeconds(1))
-                .until(GATE::getQueueLength, calls -> calls == 3 || calls == 4);
+        await().during(Duration.ofSeconds(1)).until(GATE::getQueueLength, calls -> calls == 3 || calls == 4);
         assertThat(application.getBean(JdbcTemplate.class).queryForObject("select 1", Integer.class))
                 .isEqualTo(1);
 
@@ -359,7 +355,7 @@ class HostApplicationIntegrationTests {
     void handlersThatHangLoseTheirConnectionsToOtherHandlers() {
         List<String> events =
                 Stream.generate(() -> deliver("hasty", "hangs")).limit(4).toList();
-        await().atMost(Duration.ofSeconds(30)).until(() -> GATE.getQueueLength() == 4);
+        await().until(() -> GATE.getQueueLength() == 4);
 
         awaitHandlers(deliver("first", "order"), "first");
         var pool = application.getBean(HikariDataSource.class).getHikariPoolMXBean();
@@ -393,8 +389,7 @@ class HostApplicationIntegrationTests {
     }
 
     private static void replayWithDelivery() {
-        Response started = receiver.post(
-                "/replays", Map.of("Content-Type", "application/json"), "{\"events\": {\"consumer\": \"moving\"}}");
+        Response started = receiver.postJson("/replays", "{\"events\": {\"consumer\": \"moving\"}}");
         await().until(() ->
                 receiver.get("/replays/" + started.at("/id")).state().equals("finished"));
     }
@@ -411,13 +406,11 @@ class HostApplicationIntegrationTests {
         String others = "from pg_stat_activity where datname = current_database() and pid <> pg_backend_pid()";
         database.queryForList("select pg_terminate_backend(pid) " + others);
 
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> post(Receiver.newId(), "first", "order").status() == 201);
+        await().until(() -> post(ReceiverClient.newId(), "first", "order").status() == 201);
         assertThat(database.queryForList(
                         "select usename " + others + " and backend_type = 'client backend'", String.class))
                 .containsOnly(user);
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> receiver.get("/messages").text().contains("\"items\":[]"));
+        await().until(() -> receiver.get("/messages").text().contains("\"items\":[]"));
     }
 
     @Test

@@ -4,12 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.RawHttp;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.TenantSecrets;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.RawHttp;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.test.WebhookTester;
 import jakarta.servlet.Filter;
 import java.io.IOException;
@@ -136,9 +137,7 @@ class ProducerPathIntegrationTests {
     void logAndConsoleShowTheOwnPaths(CapturedOutput log) throws IOException {
         String[] paths = {":" + port + "/shop/v1/api/stripe", ":" + port + "/shop/v1/api/connect/<tenant>"};
         assertThat(log).contains(paths);
-        try (WebClient browser = new WebClient()) {
-            browser.getOptions().setJavaScriptEnabled(false);
-            browser.getOptions().setCssEnabled(false);
+        try (WebClient browser = Browsers.withoutScripts()) {
             HtmlPage login = browser.getPage("http://127.0.0.1:" + port + "/shop/v1/event-receipts/console");
             login.<HtmlInput>getElementByName("username").setValue("ada");
             login.<HtmlInput>getElementByName("password").setValue("secret");
@@ -165,13 +164,13 @@ class ProducerPathIntegrationTests {
     @CsvSource({"/api/stripe/checkout", "/api/stripe-2", "/api/connect/acme/orders", "/api"})
     void otherPathsRemainBehindTheApplicationsSecurity(String path) throws Exception {
         assertThat(send(path, newEvent()).status()).isEqualTo(403);
-        assertThat(new Receiver(port).get("/shop/v1" + path).headers().get("WWW-Authenticate"))
+        assertThat(new ReceiverClient(port).get("/shop/v1" + path).headers().get("WWW-Authenticate"))
                 .startsWith("Basic");
     }
 
     @Test
     void ownPathNeedsTheSignatureAndLimitsTheBody() {
-        Response unsigned = new Receiver(port).post("/shop/v1/api/stripe", Map.of(), newEvent());
+        Response unsigned = new ReceiverClient(port).post("/shop/v1/api/stripe", Map.of(), newEvent());
         String tooLarge = RawHttp.exchange(
                 port, "POST /shop/v1/api/stripe HTTP/1.1\r\nHost: a\r\nContent-Length: 100000000\r\n\r\n");
 
@@ -200,7 +199,7 @@ class ProducerPathIntegrationTests {
 
     private static String newEvent() {
         return """
-                {"id":"%s","type":"invoice.paid","api_version":"2026-01-28.clover","data":{"object":{"id":"in_1"}}}""".formatted(Receiver.newId());
+                {"id":"%s","type":"invoice.paid","api_version":"2026-01-28.clover","data":{"object":{"id":"in_1"}}}""".formatted(ReceiverClient.newId());
     }
 
     private Response send(String path, String body) throws GeneralSecurityException {
@@ -208,7 +207,7 @@ class ProducerPathIntegrationTests {
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(SECRET.getBytes(UTF_8), "HmacSHA256"));
         String signature = HexFormat.of().formatHex(mac.doFinal((time + "." + body).getBytes(UTF_8)));
-        return new Receiver(port)
+        return new ReceiverClient(port)
                 .post("/shop/v1" + path, Map.of("Stripe-Signature", "t=" + time + ",v1=" + signature), body);
     }
 }

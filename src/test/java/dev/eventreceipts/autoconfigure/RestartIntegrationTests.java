@@ -3,9 +3,8 @@ package dev.eventreceipts.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import java.time.Duration;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -33,27 +32,25 @@ class RestartIntegrationTests {
             };
             try (var application = start(loader, database)) {
                 int port = application.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
-                Receiver receiver = new Receiver(port).below("/event-receipts");
+                ReceiverClient receiver = new ReceiverClient(port).below("/event-receipts");
 
-                assertThat(receiver.binary(Receiver.newId(), Receiver.data(1, "paid"))
+                assertThat(receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
                                 .status())
                         .isEqualTo(201);
 
-                await().atMost(Duration.ofSeconds(30))
-                        .untilAsserted(() -> assertThat(application
-                                        .getBean(JdbcTemplate.class)
-                                        .queryForList(
-                                                "select thread_loader from shipped where record_loader = ?",
-                                                String.class,
-                                                loader.toString()))
-                                .containsExactly(loader.toString()));
+                await().untilAsserted(() -> assertThat(application
+                                .getBean(JdbcTemplate.class)
+                                .queryForList(
+                                        "select thread_loader from shipped where record_loader = ?",
+                                        String.class,
+                                        loader.toString()))
+                        .containsExactly(loader.toString()));
                 assertThat(receiver.get("/console").status()).isEqualTo(200);
             }
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
-                            .filteredOn(thread -> loader.equals(thread.getContextClassLoader()))
-                            .extracting(Thread::getName)
-                            .noneMatch(name -> name.matches("(event-receipts|outbox|ledger).*")));
+            await().untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
+                    .filteredOn(thread -> loader.equals(thread.getContextClassLoader()))
+                    .extracting(Thread::getName)
+                    .noneMatch(name -> name.matches("(event-receipts|outbox|ledger).*")));
         }
     }
 

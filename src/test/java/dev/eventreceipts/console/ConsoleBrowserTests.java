@@ -3,13 +3,14 @@ package dev.eventreceipts.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.Project;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.outbound.listener.StripeEvents;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.logging.Level;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -32,12 +32,9 @@ import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
-import org.openqa.selenium.chrome.ChromeDriverService;
-import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.interactions.Actions;
 import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
-import org.openqa.selenium.logging.LoggingPreferences;
 import org.springframework.core.io.ClassPathResource;
 
 /**
@@ -61,7 +58,7 @@ class ConsoleBrowserTests {
             "erasures", "/console/erasures",
             "incident",
                     "/console/incident?reason=schema-version-not-accepted&consumer=orders-projection%401&schemaVersion=3&type="
-                            + Receiver.TYPE,
+                            + ReceiverClient.TYPE,
             "login", "/console/login?error"));
 
     private static final String PAYMENTS = """
@@ -94,31 +91,33 @@ class ConsoleBrowserTests {
                 "--event-receipts.contracts=" + contracts,
                 "--event-receipts.targets.billing.url=http://127.0.0.1:1/", // never answers
                 "--event-receipts.targets.billing.idempotent=true");
-        Receiver receiver = running.client();
+        ReceiverClient receiver = running.client();
         for (String text : List.of("paid", SCRIPT, LONG)) {
-            String id = text + Receiver.newId();
-            assertThat(receiver.structured(id, Receiver.data(1, text)).status()).isEqualTo(201);
-            assertThat(receiver.structured(id, Receiver.data(1, "other")).status())
+            String id = text + ReceiverClient.newId();
+            assertThat(receiver.structured(id, ReceiverClient.data(1, text)).status())
+                    .isEqualTo(201);
+            assertThat(receiver.structured(id, ReceiverClient.data(1, "other")).status())
                     .isEqualTo(409);
-            assertThat(receiver.structured("3" + id, Receiver.data(3, text)).status())
+            assertThat(receiver.structured("3" + id, ReceiverClient.data(3, text))
+                            .status())
                     .isEqualTo(422);
             assertThat(receiver.structured(id, text).reason()).isEqualTo("malformed-event");
             PAGES.put(
                     "event-" + text.length(),
-                    "/console/event?source=" + Receiver.SOURCE + "&id=" + Receiver.encode(id));
+                    "/console/event?source=" + ReceiverClient.SOURCE + "&id=" + ReceiverClient.encode(id));
         }
         PAGES.put(
                 "unreadable",
                 receiver.get("/rejections?limit=1").at("/items/0/href").replaceFirst("", "/console"));
         receiver.binary("rich", """
                 {"schemaVersion":2,"orderId":"o","status":"paid","note":"%s","items":[{"sku":"A-1","price":9.5}]}""".formatted(SCRIPT + LONG));
-        Map<String, String> badTime = Receiver.headers("bad-time");
-        badTime.put("ce-time", "2026-12-24 18:36");
-        receiver.post("/events", badTime, Receiver.data(1, "paid"));
+        Map<String, String> badTime =
+                EventBuilder.order().id("bad-time").time("2026-12-24 18:36").headers();
+        receiver.post("/events", badTime, ReceiverClient.data(1, "paid"));
         PAGES.put("closed-incidents", "/console/incidents");
-        PAGES.put("incident-of-producer", "/console/incident?reason=invalid-time&type=" + Receiver.TYPE);
+        PAGES.put("incident-of-producer", "/console/incident?reason=invalid-time&type=" + ReceiverClient.TYPE);
         PAGES.put("producer", "/console/producer");
-        PAGES.put("type", "/console/types?type=" + Receiver.TYPE);
+        PAGES.put("type", "/console/types?type=" + ReceiverClient.TYPE);
         PAGES.put("found", "/console/events?q=order-104");
         PAGES.put("instances", "/console/instances");
         PAGES.put("replay", "/console/replay?consumer=payments%401");
@@ -129,12 +128,8 @@ class ConsoleBrowserTests {
                         () -> receiver.get("/target-failures").at("/items/0/lastFailed/0/event/id"),
                         id -> !id.isEmpty());
         PAGES.put("consumer-waiting", "/console/consumer?id=payments%401&outcome=retrying");
-        PAGES.put("event-attempts", "/console/event?source=" + Receiver.SOURCE + "&id=" + failed);
-        browser = new ChromeDriver(
-                new ChromeDriverService.Builder()
-                        .usingDriverExecutable(new File("/usr/bin/chromedriver"))
-                        .build(),
-                options());
+        PAGES.put("event-attempts", "/console/event?source=" + ReceiverClient.SOURCE + "&id=" + failed);
+        browser = Browsers.chromium();
     }
 
     @AfterAll
@@ -143,18 +138,6 @@ class ConsoleBrowserTests {
             browser.quit();
         }
         running.close();
-    }
-
-    static ChromeOptions options() {
-        LoggingPreferences log = new LoggingPreferences();
-        log.enable(LogType.BROWSER, Level.ALL);
-        ChromeOptions options = new ChromeOptions();
-        options.setBinary("/usr/bin/chromium");
-        options.setCapability("goog:loggingPrefs", log);
-        if ("root".equals(System.getProperty("user.name"))) {
-            options.addArguments("--no-sandbox"); // does not start without it
-        }
-        return options.addArguments("--headless=new", "--disable-dev-shm-usage", "--hide-scrollbars");
     }
 
     @ParameterizedTest
@@ -240,8 +223,11 @@ class ConsoleBrowserTests {
                 OnH2.Database.newDatabase(),
                 "--event-receipts.contracts=" + own,
                 "--spring.config.additional-location=classpath:secured.yaml")) {
-            Map<String, String> headers = Receiver.headers("by-keys");
-            headers.putAll(Map.of("ce-type", "payment.succeeded", "ce-source", "urn:checkout:shop:1"));
+            Map<String, String> headers = EventBuilder.order()
+                    .id("by-keys")
+                    .type("payment.succeeded")
+                    .source("urn:checkout:shop:1")
+                    .headers();
             secured.client()
                     .as("Bearer shop-token")
                     .post("/events", headers, "{\"schemaVersion\":2,\"amount\":1,\"payer\":{\"id\":\"c\"}}");
@@ -286,11 +272,14 @@ class ConsoleBrowserTests {
                 "--event-receipts.producers.crm.webhook.signature.value={secret}",
                 "--event-receipts.producers.crm.webhook.id={/id}",
                 "--event-receipts.producers.crm.webhook.type={/type}")) {
-            Map<String, String> headers = Receiver.headers(UUID.randomUUID().toString());
-            headers.put("ce-source", "urn:checkout:shop:1");
-            headers.put("ce-subject", UUID.randomUUID().toString());
-            Receiver shop = secured.client().as("Bearer shop-token");
-            assertThat(shop.post("/events", headers, Receiver.data(1, "paid")).status())
+            Map<String, String> headers = EventBuilder.order()
+                    .id(UUID.randomUUID().toString())
+                    .source("urn:checkout:shop:1")
+                    .subject(UUID.randomUUID().toString())
+                    .headers();
+            ReceiverClient shop = secured.client().as("Bearer shop-token");
+            assertThat(shop.post("/events", headers, ReceiverClient.data(1, "paid"))
+                            .status())
                     .isEqualTo(201);
             String console = "http://127.0.0.1:" + secured.port() + "/console";
             browser.get(console);
@@ -351,8 +340,8 @@ class ConsoleBrowserTests {
     @Test
     void chartNamesItsTimeZoneAndABarOpensItsEvents() {
         browser.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", "Asia/Tokyo"));
-        String id = Receiver.newId();
-        running.client().binary(id, Receiver.data(1, "paid"));
+        String id = ReceiverClient.newId();
+        running.client().binary(id, ReceiverClient.data(1, "paid"));
         open("/console");
         awaitText("#chart", "Times in Asia/Tokyo");
         assertThat(browser.executeScript("return document.body.textContent"))
@@ -417,8 +406,7 @@ class ConsoleBrowserTests {
     void fieldsOfALargePayloadAreFoldedAndFound() throws IOException {
         String invoice = "{\"schemaVersion\":1,"
                 + StripeEvents.invoice("in_1", StripeEvents.BASIL, "sub_1").substring(1);
-        Map<String, String> headers = Receiver.headers(Receiver.newId());
-        headers.put("ce-type", "invoice.paid");
+        Map<String, String> headers = EventBuilder.order().type("invoice.paid").headers();
         running.client().post("/events", headers, invoice);
         open("/console/incident?reason=type-not-in-contract&schemaVersion=1&type=invoice.paid");
 
@@ -427,7 +415,7 @@ class ConsoleBrowserTests {
         click("Replay 1 event");
         awaitText("#incident", "1 of 1 events accepted", "recorded, but not sent anywhere");
 
-        headers.put("ce-id", Receiver.newId());
+        headers.put("ce-id", ReceiverClient.newId());
         running.client().post("/events", headers, invoice.replace("\"schemaVersion\":1", "\"schemaVersion\":2"));
         open(
                 "/console/incident?reason=schema-version-not-accepted&consumer=invoice-paid&schemaVersion=2&type=invoice.paid");
@@ -445,8 +433,8 @@ class ConsoleBrowserTests {
     }
 
     private static void pay(String data, int status) {
-        Map<String, String> headers = Receiver.headers(Receiver.newId());
-        headers.put("ce-type", "payment.succeeded");
+        Map<String, String> headers =
+                EventBuilder.order().type("payment.succeeded").headers();
         assertThat(running.client().post("/events", headers, data).status()).isEqualTo(status);
     }
 

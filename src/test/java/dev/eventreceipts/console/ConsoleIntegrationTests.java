@@ -3,11 +3,13 @@ package dev.eventreceipts.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.outbound.listener.StripeEvents;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -53,11 +55,11 @@ class ConsoleIntegrationTests {
 
     private static WebServer target;
     private static RunningReceiver running;
-    private static Receiver receiver;
+    private static ReceiverClient receiver;
 
     @BeforeAll
     static void start() throws IOException {
-        declare("orders@1", Receiver.TYPE, 1);
+        declare("orders@1", ReceiverClient.TYPE, 1);
         declare("refunds@1", REFUND, 1);
         for (String consumer : List.of("fares@1", "trips@1")) {
             Files.writeString(
@@ -96,9 +98,7 @@ class ConsoleIntegrationTests {
     }
 
     private static WebClient browser() {
-        WebClient browser = new WebClient();
-        browser.getOptions().setJavaScriptEnabled(false);
-        browser.getOptions().setCssEnabled(false);
+        WebClient browser = Browsers.withoutScripts();
         browser.getOptions().setThrowExceptionOnFailingStatusCode(false);
         return browser;
     }
@@ -108,12 +108,11 @@ class ConsoleIntegrationTests {
     }
 
     private static void deliver(String id, String data, int status) {
-        deliver(Receiver.TYPE, id, data, status);
+        deliver(ReceiverClient.TYPE, id, data, status);
     }
 
     private static void deliver(String type, String id, String data, int status) {
-        Map<String, String> headers = Receiver.headers(id);
-        headers.put("ce-type", type);
+        Map<String, String> headers = EventBuilder.order().id(id).type(type).headers();
         assertThat(receiver.post("/shop/events", headers, data).status()).isEqualTo(status);
     }
 
@@ -142,7 +141,7 @@ class ConsoleIntegrationTests {
                 {"specversion":"1.0","id":"%s-%d","source":"%s","type":"%1$s","subject":"s","data":%s}""";
         for (int start = 0; start < count; start += 100) {
             String batch = IntStream.range(start, Math.min(count, start + 100))
-                    .mapToObj(n -> event.formatted(type, n, Receiver.SOURCE, data.apply(n)))
+                    .mapToObj(n -> event.formatted(type, n, ReceiverClient.SOURCE, data.apply(n)))
                     .collect(Collectors.joining(",", "[", "]"));
             receiver.post("/shop/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch);
         }
@@ -191,9 +190,9 @@ class ConsoleIntegrationTests {
                 deliver-to: parcels
                 reads: [{ field: subscription, type: string, pointer: /data/object/subscription%s }]
                 """.formatted(name, type, orElse));
-        deliver(type, Receiver.newId(), invoice(1, StripeEvents.ACACIA, "sub_1"), 201);
-        deliver(type, Receiver.newId(), invoice(2, StripeEvents.BASIL, ""), 422);
-        deliver(type, Receiver.newId(), invoice(2, StripeEvents.BASIL, "sub_2"), 422);
+        deliver(type, ReceiverClient.newId(), invoice(1, StripeEvents.ACACIA, "sub_1"), 201);
+        deliver(type, ReceiverClient.newId(), invoice(2, StripeEvents.BASIL, ""), 422);
+        deliver(type, ReceiverClient.newId(), invoice(2, StripeEvents.BASIL, "sub_2"), 422);
         try (WebClient browser = browser()) {
             HtmlPage page = incident(browser, type, "schema-version-not-accepted", name, 2);
             String moved = "/data/object/parent/subscription_details/subscription";
@@ -223,9 +222,12 @@ class ConsoleIntegrationTests {
 
     @Test
     void senderOfInvalidEventsIsAmongThoseWhoSendAType() throws IOException {
-        Map<String, String> headers = Receiver.headers(Receiver.newId());
-        headers.putAll(Map.of("ce-type", "trip.late", "ce-source", "urn:checkout:till", "ce-time", "noon"));
-        receiver.post("/shop/events", headers, Receiver.data(1, "paid"));
+        Map<String, String> headers = EventBuilder.order()
+                .type("trip.late")
+                .source("urn:checkout:till")
+                .time("noon")
+                .headers();
+        receiver.post("/shop/events", headers, ReceiverClient.data(1, "paid"));
         try (WebClient browser = browser()) {
             assertThat(open(browser, "/console/types?type=trip.late")
                             .asNormalizedText()
@@ -237,8 +239,8 @@ class ConsoleIntegrationTests {
 
     @Test
     void rejectedEventIsReplayedOnceTheContractAcceptsIt() throws IOException {
-        String id = Receiver.newId();
-        deliver(REFUND, id, Receiver.data(7, "paid"), 422);
+        String id = ReceiverClient.newId();
+        deliver(REFUND, id, ReceiverClient.data(7, "paid"), 422);
         try (WebClient browser = browser()) {
             HtmlPage overview = open(browser, "/");
             HtmlPage incident = overview.getAnchorByText("refunds@1 does not accept schema version 7")
@@ -264,7 +266,7 @@ class ConsoleIntegrationTests {
 
     @Test
     void newTypeGetsAContractAndThenAReplay() throws IOException {
-        deliver("invoice.sent", Receiver.newId(), "{\"schemaVersion\":1,\"number\":\"2026-1\"}", 422);
+        deliver("invoice.sent", ReceiverClient.newId(), "{\"schemaVersion\":1,\"number\":\"2026-1\"}", 422);
         try (WebClient browser = browser()) {
             HtmlPage incident = open(browser, "/console")
                     .getAnchorByText("No consumer subscribes to invoice.sent")
@@ -295,8 +297,8 @@ class ConsoleIntegrationTests {
     @CsvSource({"Replay, ships", "Dismiss, boats"})
     void buttonCoversAllEventTypesOfTheIncident(String verb, String consumer) throws IOException {
         deploy(consumer, CONTRACT.formatted(consumer, consumer + ".*", 1));
-        deliverAll(consumer + ".left", 8, n -> Receiver.data(2, "paid"));
-        deliverAll(consumer + ".arrived", 7, n -> Receiver.data(2, n < 2 ? "open" : "paid"));
+        deliverAll(consumer + ".left", 8, n -> ReceiverClient.data(2, "paid"));
+        deliverAll(consumer + ".arrived", 7, n -> ReceiverClient.data(2, n < 2 ? "open" : "paid"));
         deploy(consumer, CONTRACT.formatted(consumer, consumer + ".*", 2) + "when: [/status=paid]");
         try (WebClient browser = browser()) {
             HtmlPage incident = open(browser, "/console")
@@ -321,7 +323,7 @@ class ConsoleIntegrationTests {
 
     @Test
     void incidentIsDismissedWithAReason() throws IOException {
-        deliver("letter.sent", Receiver.newId(), Receiver.data(2, "sent"), 422);
+        deliver("letter.sent", ReceiverClient.newId(), ReceiverClient.data(2, "sent"), 422);
         try (WebClient browser = browser()) {
             HtmlPage incident = open(browser, "/console")
                     .getAnchorByText("letters@1 does not accept schema version 2")
@@ -337,8 +339,8 @@ class ConsoleIntegrationTests {
 
     @Test
     void dismissingManyEventsAsksFirst() throws IOException {
-        deliver("letter.sent", Receiver.newId(), Receiver.data(77, "sent"), 422);
-        deliver("letter.sent", Receiver.newId(), Receiver.data(77, "sent"), 422);
+        deliver("letter.sent", ReceiverClient.newId(), ReceiverClient.data(77, "sent"), 422);
+        deliver("letter.sent", ReceiverClient.newId(), ReceiverClient.data(77, "sent"), 422);
         try (WebClient browser = browser()) {
             HtmlPage incident = open(browser, "/console")
                     .getAnchorByText("letters@1 does not accept schema version 77")
@@ -356,8 +358,8 @@ class ConsoleIntegrationTests {
 
     @Test
     void incidentWithoutATypeIsDismissedAlone() throws IOException {
-        Map<String, String> headers = Receiver.headers("");
-        headers.put("ce-type", "stamp.sold");
+        Map<String, String> headers =
+                EventBuilder.order().id("").type("stamp.sold").headers();
         assertThat(receiver.post("/shop/events", headers, "{}").status()).isEqualTo(400);
         headers.remove("ce-type");
         assertThat(receiver.post("/shop/events", headers, "{}").status()).isEqualTo(400);
@@ -379,7 +381,7 @@ class ConsoleIntegrationTests {
     @Test
     void incidentOfAVersionThatNoContractCanHaveIsShown() throws IOException {
         String version = "9".repeat(30);
-        deliver(Receiver.newId(), "{\"schemaVersion\":%s}".formatted(version), 422);
+        deliver(ReceiverClient.newId(), "{\"schemaVersion\":%s}".formatted(version), 422);
         try (WebClient browser = browser()) {
             HtmlPage incident = open(browser, "/console")
                     .getAnchorByText("orders@1 does not accept schema version " + version)
@@ -390,15 +392,15 @@ class ConsoleIntegrationTests {
 
     @Test
     void replayThatAcceptsNothingSaysWhy() throws IOException {
-        deliver(Receiver.newId(), "{\"schemaVersion\":1}", 422);
+        deliver(ReceiverClient.newId(), "{\"schemaVersion\":1}", 422);
         String cause =
                 "{\"reason\":\"missing-data-status\",\"consumer\":\"orders@1\",\"type\":\"%s\",\"schemaVersion\":\"1\",\"producer\":\"\"}"
-                        .formatted(Receiver.TYPE);
-        receiver.post("/shop/replays", Map.of("Content-Type", "application/json"), "{\"rejections\":" + cause + "}");
+                        .formatted(ReceiverClient.TYPE);
+        receiver.postJson("/shop/replays", "{\"rejections\":" + cause + "}");
         try (WebClient browser = browser()) {
             await().untilAsserted(() -> {
                 HtmlPage incident = open(browser, "/console")
-                        .getAnchorByText("orders@1 cannot find the field status in " + Receiver.TYPE)
+                        .getAnchorByText("orders@1 cannot find the field status in " + ReceiverClient.TYPE)
                         .click();
                 assertThat(incident.asNormalizedText()).contains("rejected again missing-data-status");
                 assertThat(incident.querySelectorAll("h2.bad"))
@@ -430,8 +432,8 @@ class ConsoleIntegrationTests {
         deploy(
                 "fees",
                 "{ id: fees, types: [fee.paid], reads: [{ field: fee, type: number, other-pointers: [/sum] }] }");
-        deliver("fee.paid", Receiver.newId(), "{\"schemaVersion\":1,\"fee\":2}", 201);
-        deliver("fee.paid", Receiver.newId(), "{\"schemaVersion\":2,\"sum\":2}", 422);
+        deliver("fee.paid", ReceiverClient.newId(), "{\"schemaVersion\":1,\"fee\":2}", 201);
+        deliver("fee.paid", ReceiverClient.newId(), "{\"schemaVersion\":2,\"sum\":2}", 422);
         try (WebClient browser = browser()) {
             HtmlPage page = incident(browser, "fee.paid", "schema-version-not-accepted", "fees", 2);
 
@@ -447,7 +449,7 @@ class ConsoleIntegrationTests {
                 .text();
     }
 
-    private static Receiver.Response put(String path, String yaml) {
+    private static ReceiverClient.Response put(String path, String yaml) {
         return receiver.send(receiver.request(path)
                 .PUT(HttpRequest.BodyPublishers.ofString(yaml))
                 .build());
@@ -455,7 +457,7 @@ class ConsoleIntegrationTests {
 
     @Test
     void failedMessageIsDecidedWithAReason() throws IOException {
-        deliver("parcel.sent", Receiver.newId(), Receiver.data(1, "sent"), 201);
+        deliver("parcel.sent", ReceiverClient.newId(), ReceiverClient.data(1, "sent"), 201);
         try (WebClient browser = browser()) {
             // a decision skips messages that changed while their page was rendered
             await().until(() -> !receiver.get("/shop/messages?outcome=failed")
@@ -503,12 +505,12 @@ class ConsoleIntegrationTests {
 
     @Test
     void textOfAnEventIsNeverMarkup() throws IOException {
-        String id = "<img src=x onerror=alert(1)>'\"&amp;" + Receiver.newId();
-        String header = Receiver.encode(id).replace("+", "%20");
-        deliver(header, Receiver.data(1, "</pre><script>alert(1)</script>"), 201);
-        deliver(header, Receiver.data(1, "<script>alert(1)</script>"), 409);
+        String id = "<img src=x onerror=alert(1)>'\"&amp;" + ReceiverClient.newId();
+        String header = ReceiverClient.encode(id).replace("+", "%20");
+        deliver(header, ReceiverClient.data(1, "</pre><script>alert(1)</script>"), 201);
+        deliver(header, ReceiverClient.data(1, "<script>alert(1)</script>"), 409);
         try (WebClient browser = browser()) {
-            HtmlPage event = open(browser, "/console/events?q=" + Receiver.encode(id))
+            HtmlPage event = open(browser, "/console/events?q=" + ReceiverClient.encode(id))
                     .getAnchorByText(id)
                     .click();
             for (HtmlPage page : List.of(
@@ -517,8 +519,8 @@ class ConsoleIntegrationTests {
                 assertThat(page.asNormalizedText()).contains("<img src=x");
             }
             assertThat(event.getElementById("event-id").getTextContent()).isEqualTo(id);
-            HtmlPage recorded =
-                    open(browser, "/console/event?source=" + Receiver.SOURCE + "&id=" + Receiver.encode(id));
+            HtmlPage recorded = open(
+                    browser, "/console/event?source=" + ReceiverClient.SOURCE + "&id=" + ReceiverClient.encode(id));
             assertThat(recorded.querySelectorAll("main img, main script")).isEmpty();
             assertThat(texts(recorded, "pre").get(0)).contains("\"</pre><script>alert(1)</script>\"");
         }
@@ -526,15 +528,15 @@ class ConsoleIntegrationTests {
 
     @Test
     void consumerShowsItsContractAndWhoSendsIt() throws IOException {
-        deliver(Receiver.newId(), Receiver.data(1, "paid"), 201);
-        deliver(Receiver.newId(), Receiver.data(9, "paid"), 422);
+        deliver(ReceiverClient.newId(), ReceiverClient.data(1, "paid"), 201);
+        deliver(ReceiverClient.newId(), ReceiverClient.data(9, "paid"), 422);
         try (WebClient browser = browser()) {
             HtmlPage consumer =
                     open(browser, "/console").getAnchorByText("orders@1").click();
             assertThat(consumer.getBody().getTextContent()).contains("/status", "result-version: 1");
 
             HtmlPage usage = consumer.getAnchorByText("Count the events").click();
-            assertThat(usage.asNormalizedText()).contains(Receiver.SOURCE, "Version 9", "1 rejected");
+            assertThat(usage.asNormalizedText()).contains(ReceiverClient.SOURCE, "Version 9", "1 rejected");
         }
     }
 
@@ -593,10 +595,10 @@ class ConsoleIntegrationTests {
                 .text();
     }
 
-    private static Receiver.Response deliverWith(String header, String value, String id, int version) {
-        Map<String, String> headers = Receiver.headers(id);
+    private static ReceiverClient.Response deliverWith(String header, String value, String id, int version) {
+        Map<String, String> headers = ReceiverClient.headers(id);
         headers.put(header, value);
-        return receiver.post("/shop/events", headers, Receiver.data(version, "paid"));
+        return receiver.post("/shop/events", headers, ReceiverClient.data(version, "paid"));
     }
 
     @Test
@@ -631,10 +633,10 @@ class ConsoleIntegrationTests {
 
     @Test
     void acceptedAndRejectedEventsShareOneListWithTheirOutcomes() throws IOException {
-        String customer = Receiver.newId();
+        String customer = ReceiverClient.newId();
         List<String> ids = IntStream.range(0, 5).mapToObj(n -> n + customer).toList();
         for (int n = 0; n < ids.size(); n++) {
-            deliver("trip.paid", ids.get(n), Receiver.data(n % 2 == 0 ? 1 : 8, customer), n % 2 == 0 ? 201 : 422);
+            deliver("trip.paid", ids.get(n), ReceiverClient.data(n % 2 == 0 ? 1 : 8, customer), n % 2 == 0 ? 201 : 422);
         }
         String list = "/console/events?consumer=trips@1&period=1h&type=trip.*&q=" + customer;
         try (WebClient browser = browser()) {
@@ -662,7 +664,7 @@ class ConsoleIntegrationTests {
 
     @Test
     void dismissedRejectionIsFoundByItsOutcomeAndIsNoLongerRed() throws IOException {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         deliver(id, "[]", 400);
         String list = "/console/events?q=" + id;
         try (WebClient browser = browser()) {
@@ -686,11 +688,12 @@ class ConsoleIntegrationTests {
     @Test
     void exportHasAllPagesOfTheFilteredList() throws IOException {
         String batch = IntStream.range(0, 201)
-                .mapToObj(n -> """
-                {"specversion":"1.0","id":"=%s","source":"%s","type":"%s","subject":"many","data":%s}""".formatted(n, Receiver.SOURCE, Receiver.TYPE, Receiver.data(1, "paid")))
+                .mapToObj(n ->
+                        """
+                {"specversion":"1.0","id":"=%s","source":"%s","type":"%s","subject":"many","data":%s}""".formatted(n, ReceiverClient.SOURCE, ReceiverClient.TYPE, ReceiverClient.data(1, "paid")))
                 .collect(Collectors.joining(",", "[", "]"));
         receiver.post("/shop/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch);
-        deliver(Receiver.newId(), Receiver.data(1, "paid"), 201);
+        deliver(ReceiverClient.newId(), ReceiverClient.data(1, "paid"), 201);
         try (WebClient browser = browser()) {
             HtmlPage second = open(browser, "/console/events?q=many")
                     .getAnchorByText("Older")
@@ -709,7 +712,7 @@ class ConsoleIntegrationTests {
                 "1,\"fare\":5",
                 "1,\"fare\":5,\"tip\":1",
                 "2,\"fare\":\"5\",\"stops\":[{\"at\":\"Ulm\"},{\"at\":null}]")) {
-            deliver("trip.ended", Receiver.newId(), "{\"status\":\"paid\",\"schemaVersion\":" + data + "}", 201);
+            deliver("trip.ended", ReceiverClient.newId(), "{\"status\":\"paid\",\"schemaVersion\":" + data + "}", 201);
         }
 
         var type = receiver.get("/shop/types?type=trip.ended");
@@ -719,19 +722,22 @@ class ConsoleIntegrationTests {
                     .getAnchorByText("trip.ended")
                     .click();
             assertThat(page.asNormalizedText().replaceAll("\\s+", " "))
-                    .contains(Receiver.SOURCE + " version 1 4", Receiver.SOURCE + " version 2 1", "fares@1, trips@1");
+                    .contains(
+                            ReceiverClient.SOURCE + " version 1 4",
+                            ReceiverClient.SOURCE + " version 2 1",
+                            "fares@1, trips@1");
         }
     }
 
     @Test
     void totalsCountAnEventOfTwoConsumersOnce() {
-        deliver("trip.begun", Receiver.newId(), Receiver.data(3, "paid"), 422);
-        deliver("trip.begun", "before", Receiver.data(1, "paid"), 201);
-        deliver("trip.begun", "before", Receiver.data(1, "paid"), 200);
+        deliver("trip.begun", ReceiverClient.newId(), ReceiverClient.data(3, "paid"), 422);
+        deliver("trip.begun", "before", ReceiverClient.data(1, "paid"), 201);
+        deliver("trip.begun", "before", ReceiverClient.data(1, "paid"), 200);
         List<Integer> before = totals();
-        deliver("trip.begun", "twice", Receiver.data(1, "paid"), 201);
-        deliver("trip.begun", "twice", Receiver.data(1, "paid"), 200);
-        deliver("trip.begun", Receiver.newId(), Receiver.data(3, "paid"), 422);
+        deliver("trip.begun", "twice", ReceiverClient.data(1, "paid"), 201);
+        deliver("trip.begun", "twice", ReceiverClient.data(1, "paid"), 200);
+        deliver("trip.begun", ReceiverClient.newId(), ReceiverClient.data(3, "paid"), 422);
 
         assertThat(totals())
                 .hasSize(4)
@@ -752,8 +758,8 @@ class ConsoleIntegrationTests {
     @Test
     void missingAndNewFieldsAreShownButNotMatchedWithEachOther() throws IOException {
         deploy("seats", "{ id: seats, types: [seat.booked], reads: [{ field: amountCents, type: number }] }");
-        deliver("seat.booked", Receiver.newId(), "{\"schemaVersion\":1,\"amountCents\":150}", 201);
-        deliver("seat.booked", Receiver.newId(), "{\"schemaVersion\":2,\"amountEuros\":1.5}", 422);
+        deliver("seat.booked", ReceiverClient.newId(), "{\"schemaVersion\":1,\"amountCents\":150}", 201);
+        deliver("seat.booked", ReceiverClient.newId(), "{\"schemaVersion\":2,\"amountEuros\":1.5}", 422);
         try (WebClient browser = browser()) {
             HtmlPage page = incident(browser, "seat.booked", "schema-version-not-accepted", "seats", 2);
 
@@ -771,15 +777,15 @@ class ConsoleIntegrationTests {
 
     @Test
     void producersMistakeShowsItsValueAndNoReplay() throws IOException {
-        deliverWith("ce-time", "2026-12-24 18:36", Receiver.newId(), 1);
-        deliver(Receiver.newId(), "{\"schemaVersion\":1,\"status\":17}", 422);
+        deliverWith("ce-time", "2026-12-24 18:36", ReceiverClient.newId(), 1);
+        deliver(ReceiverClient.newId(), "{\"schemaVersion\":1,\"status\":17}", 422);
         receiver.post("/shop/events", Map.of("Content-Type", "application/cloudevents-batch+json"), """
                 [{"specversion":"0.3","id":"old","source":"urn:checkout:orders","type":"a","subject":"b"}]""");
         try (WebClient browser = browser()) {
             for (var mistake : Map.of(
-                            "The attribute time is invalid in " + Receiver.TYPE,
+                            "The attribute time is invalid in " + ReceiverClient.TYPE,
                             "time was 2026-12-24 18:36",
-                            "orders@1 does not accept the value of status in " + Receiver.TYPE,
+                            "orders@1 does not accept the value of status in " + ReceiverClient.TYPE,
                             "status was 17",
                             "The CloudEvents version of a is not supported",
                             "specversion was 0.3")
@@ -805,13 +811,13 @@ class ConsoleIntegrationTests {
                             database,
                             "--spring.config.additional-location=classpath:secured.yaml",
                             "--event-receipts.producers.acme.tokens=28daa606f54b368209e11244fd3d5612b41212e822258df22e55afe06a7bdae1",
-                            "--event-receipts.producers.acme.webhook.type=" + Receiver.TYPE,
+                            "--event-receipts.producers.acme.webhook.type=" + ReceiverClient.TYPE,
                             "--event-receipts.producers.acme.webhook.id={" + header + "}");
                     WebClient browser = browser()) {
                 boolean isWrong = header.equals("X-Wrong");
                 other.client()
                         .as(isWrong ? "Bearer acme-token" : "Bearer guess")
-                        .post("/webhooks/acme", Map.of("X-Delivery", "hook-1"), Receiver.data(1, "paid"));
+                        .post("/webhooks/acme", Map.of("X-Delivery", "hook-1"), ReceiverClient.data(1, "paid"));
                 String console = "http://127.0.0.1:" + other.port() + "/console";
                 HtmlPage overview = signIn(browser.getPage(console), "ada", "ada-password");
                 assertThat(overview.asNormalizedText()).contains("1 event is rejected");

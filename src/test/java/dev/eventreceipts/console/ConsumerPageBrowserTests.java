@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Project;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.revision.ContractDirectory;
-import java.io.File;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,6 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
-import org.openqa.selenium.chrome.ChromeDriverService;
 
 /**
  * The consumer billing has six incidents, and archive has none, although its target postpones an event. Screenshots are
@@ -36,7 +36,7 @@ class ConsumerPageBrowserTests {
 
     private static final String TIME = "2026-12-24T18:36:00+01:00";
     private static final String BILLING = "/consumer?id=billing";
-    private static final String EVENT = "/event?source=" + Receiver.SOURCE + "&id=";
+    private static final String EVENT = "/event?source=" + ReceiverClient.SOURCE + "&id=";
     private static final String CONTRACT = """
             id: %s
             types: [%s]
@@ -70,11 +70,7 @@ class ConsumerPageBrowserTests {
         send("missing", "invoice.paid", 1, "\"total\":1");
         send("invalid", "invoice.paid", 1, "\"amount\":true");
         List.of(10, 3, 4).forEach(version -> send("version-" + version, "invoice.paid", version, "\"amount\":1"));
-        browser = new ChromeDriver(
-                new ChromeDriverService.Builder()
-                        .usingDriverExecutable(new File("/usr/bin/chromedriver"))
-                        .build(),
-                ConsoleBrowserTests.options().addArguments("--window-size=1400,900"));
+        browser = Browsers.chromium("--window-size=1400,900");
         send("postponed", "invoice.sent", 1, "\"amount\":1");
         await().until(() -> running.client().get("/console/chart").text().contains("postponed attempts"));
         await().until(() -> running.client().get("/incidents").text().contains("events-failing"));
@@ -90,8 +86,8 @@ class ConsumerPageBrowserTests {
     }
 
     private static void send(String id, String type, int version, String member) {
-        Map<String, String> headers = Receiver.headers(id);
-        headers.putAll(Map.of("ce-type", type, "ce-time", TIME));
+        Map<String, String> headers =
+                EventBuilder.order().id(id).type(type).time(TIME).headers();
         running.client().post("/events", headers, "{\"schemaVersion\":%d,%s}".formatted(version, member));
     }
 

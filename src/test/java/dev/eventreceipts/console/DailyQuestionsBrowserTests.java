@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Project;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.provider.OutgoingWebhook;
 import dev.eventreceipts.core.provider.ProviderDefinition;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.outbound.listener.StripeEvents;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,6 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
-import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.logging.LogType;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -79,11 +78,7 @@ class DailyQuestionsBrowserTests {
         String wanted = INVOICE.replace("cus_secret", "cus_Wanted");
         send(wanted.replace("in_1", "in_rejected").replace("\"amount_paid\":1200,", ""));
         send(wanted.replace("in_1", "ch_unhandled").replace("invoice.paid", "charge.succeeded"));
-        browser = new ChromeDriver(
-                new ChromeDriverService.Builder()
-                        .usingDriverExecutable(new File("/usr/bin/chromedriver"))
-                        .build(),
-                ConsoleBrowserTests.options());
+        browser = Browsers.chromium();
         browser.get("http://127.0.0.1:" + running.port() + "/console");
         browser.findElement(By.name("username")).sendKeys("bob", Keys.TAB, "bob-password", Keys.ENTER);
         awaitText("footer", "Signed in as bob");

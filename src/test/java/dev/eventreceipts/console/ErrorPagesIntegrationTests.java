@@ -2,10 +2,11 @@ package dev.eventreceipts.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Map;
@@ -35,11 +36,9 @@ class ErrorPagesIntegrationTests {
     static void logIn() throws IOException {
         database = PostgresServer.newDatabase();
         running = RunningReceiver.start(database, "--spring.config.additional-location=classpath:secured.yaml");
-        browser = new WebClient();
+        browser = Browsers.withoutScripts();
         browser.getOptions().setThrowExceptionOnFailingStatusCode(false);
         browser.getOptions().setPrintContentOnFailingStatusCode(false);
-        browser.getOptions().setJavaScriptEnabled(false);
-        browser.getOptions().setCssEnabled(false);
         HtmlPage login = open("/console");
         login.<HtmlInput>getElementByName("username").setValue("ada");
         login.<HtmlInput>getElementByName("password").setValue("ada-password");
@@ -67,7 +66,7 @@ class ErrorPagesIntegrationTests {
 
     @Test
     void programsAndProducersStillGetProblems() throws IOException {
-        Receiver ada = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", null));
+        ReceiverClient ada = running.client().asOperator("ada");
 
         assertThat(ada.get("/admin").reason()).isEqualTo("not-found");
         assertThat(ada.post("/event", Map.of("Accept", "text/html"), "{}").reason())

@@ -3,17 +3,17 @@ package dev.eventreceipts.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -45,8 +45,6 @@ class OperatorIntegrationTests {
             accepts: [{ version: 1 }]
             """;
 
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
-
     private static final List<String> NAMES = List.of(
             "..",
             "no",
@@ -59,9 +57,9 @@ class OperatorIntegrationTests {
 
     private final ContractDirectory contracts = new ContractDirectory();
     private RunningReceiver running;
-    private Receiver receiver;
+    private ReceiverClient receiver;
     private WebServer target;
-    private final WebClient browser = new WebClient();
+    private final WebClient browser = Browsers.withoutScripts();
 
     @BeforeAll
     void start() throws IOException {
@@ -79,8 +77,6 @@ class OperatorIntegrationTests {
                 "--event-receipts.contracts=" + contracts.path(),
                 "--server.max-http-request-header-size=8KB"); // as in an application, and behind nginx
         receiver = running.client();
-        browser.getOptions().setJavaScriptEnabled(false);
-        browser.getOptions().setCssEnabled(false);
         browser.getOptions().setThrowExceptionOnFailingStatusCode(false);
         browser.getOptions().setPrintContentOnFailingStatusCode(false);
     }
@@ -110,7 +106,7 @@ class OperatorIntegrationTests {
                     "/replays {\"events\": {\"consumer\": \"parcels@1\", \"type\": %s}}");
             for (String request : requests) {
                 String[] parts = request.split(" ", 2);
-                Response response = receiver.post(parts[0], JSON, parts[1].formatted(quote(text)));
+                Response response = receiver.postJson(parts[0], parts[1].formatted(quote(text)));
                 assertThat(response.line()).as(request).isEqualTo("400  invalid-parameter");
             }
             for (String yaml : List.of(
@@ -134,11 +130,11 @@ class OperatorIntegrationTests {
             for (String name : List.of("\"from\": ", "\"to\": ")) {
                 String body = "{" + filter + "}";
                 for (String time : List.of("\"+999999999-01-01T00:00:00Z\"", "1e15", "[]", "{}")) {
-                    Response response = receiver.post("/replays/preview", JSON, body.formatted(name + time));
+                    Response response = receiver.postJson("/replays/preview", body.formatted(name + time));
                     assertThat(response.status()).as(time).isEqualTo(400);
                 }
                 for (String time : List.of("\"0000-01-01T00:00:00Z\"", "\"9999-12-31T23:59:59-18:00\"", "null")) {
-                    Response response = receiver.post("/replays/preview", JSON, body.formatted(name + time));
+                    Response response = receiver.postJson("/replays/preview", body.formatted(name + time));
                     assertThat(response.status()).as(time).isEqualTo(200);
                 }
             }
@@ -186,11 +182,11 @@ class OperatorIntegrationTests {
                 message + "/retry",
                 "/messages/dismiss?outcome=failed",
                 replay + "/cancel")) {
-            assertThat(receiver.post(action, JSON, "{\"reason\": \"rejected\"}").status())
+            assertThat(receiver.postJson(action, "{\"reason\": \"rejected\"}").status())
                     .as(action)
                     .isEqualTo(500);
         }
-        assertThat(receiver.post("/replays", JSON, "{\"rejections\": {}, \"reason\": \"rejected\"}")
+        assertThat(receiver.postJson("/replays", "{\"rejections\": {}, \"reason\": \"rejected\"}")
                         .status())
                 .isEqualTo(500);
 
@@ -236,35 +232,32 @@ class OperatorIntegrationTests {
     }
 
     private Response deliverNew(String type, String schemaVersion) {
-        return deliver(Receiver.SOURCE, Receiver.newId(), type, schemaVersion);
+        return deliver(ReceiverClient.SOURCE, ReceiverClient.newId(), type, schemaVersion);
     }
 
     @Test
     void everyLinkOpensWhateverThingsAreCalled() throws IOException {
         for (String name : NAMES) {
-            String source = "urn:checkout:../;+?#" + Receiver.encode(name);
+            String source = "urn:checkout:../;+?#" + ReceiverClient.encode(name);
             assertThat(deliver(source, name, name, "1").status()).isEqualTo(201);
             deliver(source, name + "2", name, "2");
             deliver(source, name + "3", name, quote(name));
             deliver(source, name + "4", "unknown" + name, "1");
             String filter = "{\"rejections\": {\"id\": %s}}".formatted(quote(name + "4"));
-            assertThat(receiver.post("/replays", JSON, filter).status()).isEqualTo(202);
+            assertThat(receiver.postJson("/replays", filter).status()).isEqualTo(202);
         }
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> receiver.get("/messages?outcome=pending")
-                        .body()
-                        .path("items")
-                        .isEmpty());
+        await().until(() ->
+                receiver.get("/messages?outcome=pending").body().path("items").isEmpty());
 
         assertThat(findBrokenLinks()).isEmpty();
 
         for (String name : NAMES.subList(0, NAMES.size() - 1)) {
-            HtmlPage list = open("/console/events?type=" + Receiver.encode(name));
+            HtmlPage list = open("/console/events?type=" + ReceiverClient.encode(name));
             HtmlPage event = list.<HtmlElement>getFirstByXPath(
                             "//a[@class = 'row'][contains(@href, '/receipts/')][bdi]")
                     .click();
             assertThat(event.querySelector("#event-id").getTextContent()).isEqualTo(name);
-            HtmlPage found = open("/console/events?q=" + Receiver.encode(name));
+            HtmlPage found = open("/console/events?q=" + ReceiverClient.encode(name));
             assertThat(found.asXml()).doesNotContain("Nothing found");
         }
     }
@@ -315,12 +308,13 @@ class OperatorIntegrationTests {
     }
 
     private String newRejection() {
-        return deliver(Receiver.SOURCE, Receiver.newId(), "parcel.sent", "2").at("/rejection");
+        return deliver(ReceiverClient.SOURCE, ReceiverClient.newId(), "parcel.sent", "2")
+                .at("/rejection");
     }
 
     private String newRejectedMessage() {
-        String receipt =
-                deliver(Receiver.SOURCE, Receiver.newId(), "parcel.sent", "1").at("/receipts/0/id");
+        String receipt = deliver(ReceiverClient.SOURCE, ReceiverClient.newId(), "parcel.sent", "1")
+                .at("/receipts/0/id");
         await().until(() -> receiver.get("/messages/" + receipt).at("/outcome").equals("failed"));
         return "/messages/" + receipt;
     }
@@ -328,11 +322,11 @@ class OperatorIntegrationTests {
     /** At one input a second, it does not end before it is paused. */
     private String newPausedReplay() {
         for (int i = 0; i < 30; i++) {
-            deliver(Receiver.SOURCE, Receiver.newId(), "parcel.lost", "2");
+            deliver(ReceiverClient.SOURCE, ReceiverClient.newId(), "parcel.lost", "2");
         }
-        String replay = receiver.post("/replays", JSON, "{\"rejections\": {\"type\": \"parcel.lost\"}, \"rate\": 1}")
+        String replay = receiver.postJson("/replays", "{\"rejections\": {\"type\": \"parcel.lost\"}, \"rate\": 1}")
                 .at("/href");
-        assertThat(receiver.post(replay + "/pause", JSON, "{}").status()).isEqualTo(200);
+        assertThat(receiver.postJson(replay + "/pause", "{}").status()).isEqualTo(200);
         return replay;
     }
 

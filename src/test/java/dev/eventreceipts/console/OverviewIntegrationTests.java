@@ -3,7 +3,8 @@ package dev.eventreceipts.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.outbound.listener.StripeEvents;
 import java.io.IOException;
 import java.net.URL;
@@ -237,9 +238,7 @@ class OverviewIntegrationTests {
     }
 
     private WebClient logIn(String operator) throws IOException {
-        WebClient browser = new WebClient();
-        browser.getOptions().setJavaScriptEnabled(false);
-        browser.getOptions().setCssEnabled(false);
+        WebClient browser = Browsers.withoutScripts();
         HtmlPage login = browser.getPage(shop.url("/console"));
         login.<HtmlInput>getElementByName("username").setValue(operator);
         login.<HtmlInput>getElementByName("password").setValue(operator + "-password");

@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Project;
 import dev.eventreceipts.Receipt;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.WebhookListener;
-import java.io.File;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +30,6 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.chrome.ChromeDriver;
-import org.openqa.selenium.chrome.ChromeDriverService;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -70,7 +70,7 @@ class RepairBrowserTests {
             exchange.sendResponseHeaders(id.endsWith("0") ? 422 : 500, 0);
             exchange.getResponseBody()
                     .write("""
-                    {"requestId": "%s", "error": "Internal Server Error", "trace": "%s", "message": "The disk is full"}""".formatted(Receiver.newId(), "at com.acme.Crm.save(Crm.java:7) ".repeat(20))
+                    {"requestId": "%s", "error": "Internal Server Error", "trace": "%s", "message": "The disk is full"}""".formatted(ReceiverClient.newId(), "at com.acme.Crm.save(Crm.java:7) ".repeat(20))
                             .getBytes(StandardCharsets.UTF_8));
         } else {
             EFFECTS.add(id);
@@ -90,11 +90,7 @@ class RepairBrowserTests {
                 "--event-receipts.contracts=" + contracts,
                 "--event-receipts.targets.crm.url=" + crm.url() + "/hooks/8HqZ3vLm0w8HqZ",
                 "--event-receipts.targets.crm.idempotent=true");
-        browser = new ChromeDriver(
-                new ChromeDriverService.Builder()
-                        .usingDriverExecutable(new File("/usr/bin/chromedriver"))
-                        .build(),
-                ConsoleBrowserTests.options());
+        browser = Browsers.chromium();
         open("");
         browser.findElement(By.name("username")).sendKeys("ada", Keys.TAB, "ada-password", Keys.ENTER);
         awaitText("Signed in as ada");
@@ -117,17 +113,18 @@ class RepairBrowserTests {
         isBroken = true;
         EFFECTS.clear();
         for (int i = 0; i < EVENTS; i++) {
-            Map<String, String> headers = Receiver.headers(consumer + "-" + i);
-            headers.putAll(Map.of("ce-type", consumer, "ce-source", "urn:checkout:shop:1"));
-            running.client().as("Bearer shop-token").post("/events", headers, Receiver.data(1, "paid"));
+            Map<String, String> headers = EventBuilder.order()
+                    .id(consumer + "-" + i)
+                    .type(consumer)
+                    .source("urn:checkout:shop:1")
+                    .headers();
+            running.client().as("Bearer shop-token").post("/events", headers, ReceiverClient.data(1, "paid"));
         }
         String title = "Events of %s are failing".formatted(consumer);
-        await().atMost(Duration.ofMinutes(1))
-                .pollInterval(Duration.ofSeconds(1))
-                .untilAsserted(() -> {
-                    open("");
-                    assertThat(text()).containsPattern("critical\\s+" + title + "\\s+.*\\s+" + EVENTS);
-                });
+        await().pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
+            open("");
+            assertThat(text()).containsPattern("critical\\s+" + title + "\\s+.*\\s+" + EVENTS);
+        });
         await().until(() ->
                 !browser.findElements(By.cssSelector(".chart .failures")).isEmpty());
         inspect(consumer + "-overview");
@@ -183,8 +180,7 @@ class RepairBrowserTests {
     }
 
     private static void awaitText(String... parts) {
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(text()).contains(parts));
+        await().untilAsserted(() -> assertThat(text()).contains(parts));
     }
 
     private static String text() {

@@ -3,16 +3,16 @@ package dev.eventreceipts.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OpenIdProvider;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RoundRobin;
-import dev.eventreceipts.RunningReceiver;
-import java.io.File;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OpenIdProvider;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RoundRobin;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.By;
 import org.openqa.selenium.chrome.ChromeDriver;
-import org.openqa.selenium.chrome.ChromeDriverService;
 
 /** Two instances on one PostgreSQL. Each request of the browser goes to the other one. */
 class RoundRobinBrowserTests {
@@ -48,11 +47,7 @@ class RoundRobinBrowserTests {
                 "--event-receipts.contracts=" + contracts,
                 RoundRobin.TRUST_PROXY);
         balancer = new RoundRobin(RunningReceiver.start(database, settings), RunningReceiver.start(database, settings));
-        browser = new ChromeDriver(
-                new ChromeDriverService.Builder()
-                        .usingDriverExecutable(new File("/usr/bin/chromedriver"))
-                        .build(),
-                ConsoleBrowserTests.options().addArguments("--window-size=1400,900"));
+        browser = Browsers.chromium("--window-size=1400,900");
     }
 
     @AfterEach
@@ -82,10 +77,12 @@ class RoundRobinBrowserTests {
     }
 
     private void send(int count, String data, int status) {
-        Receiver shop = balancer.client().as("Bearer shop-token");
+        ReceiverClient shop = balancer.client().as("Bearer shop-token");
         for (int i = 0; i < count; i++) {
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
-            headers.putAll(Map.of("ce-type", "billing", "ce-source", "urn:checkout:shop:1"));
+            Map<String, String> headers = EventBuilder.order()
+                    .type("billing")
+                    .source("urn:checkout:shop:1")
+                    .headers();
             assertThat(shop.post("/events", headers, data).status()).isEqualTo(status);
         }
     }
@@ -93,9 +90,8 @@ class RoundRobinBrowserTests {
     private void click(String label, String... expected) {
         browser.findElement(By.xpath("(//a | //button | //label)[contains(., '" + label + "')]"))
                 .click();
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(String.valueOf(browser.executeScript(
-                                "return document.readyState == 'complete' && document.body.innerText")))
-                        .contains(expected));
+        await().untilAsserted(() -> assertThat(String.valueOf(
+                        browser.executeScript("return document.readyState == 'complete' && document.body.innerText")))
+                .contains(expected));
     }
 }

@@ -2,11 +2,11 @@ package dev.eventreceipts.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.Project;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.detection.IncidentKind;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -84,8 +84,8 @@ class RunbooksIntegrationTests {
         }
     }
 
-    private static Receiver.Response getWithSession(String path) {
-        Receiver client = running.client();
+    private static ReceiverClient.Response getWithSession(String path) {
+        ReceiverClient client = running.client();
         return client.send(client.request(path)
                 .header("Cookie", "EVENT-RECEIPTS-SESSION=any")
                 .build());

@@ -2,10 +2,10 @@ package dev.eventreceipts.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.outbound.listener.StripeEvents;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -71,7 +71,7 @@ final class Shop implements AutoCloseable {
     }
 
     void updateSubscription(String version) {
-        sendStripe(StripeEvents.subscription("customer.subscription.updated", Receiver.newId(), version), SECRET);
+        sendStripe(StripeEvents.subscription("customer.subscription.updated", ReceiverClient.newId(), version), SECRET);
     }
 
     void sendStripe(String body, String secret) {
@@ -85,14 +85,14 @@ final class Shop implements AutoCloseable {
     }
 
     void sendGitHub(String event, String secret) {
-        String body = "{\"ref\":\"%s\",\"repository\":{\"full_name\":\"acme/shop\"}}".formatted(Receiver.newId());
+        String body = "{\"ref\":\"%s\",\"repository\":{\"full_name\":\"acme/shop\"}}".formatted(ReceiverClient.newId());
         Map<String, String> headers = Map.of(
                 "Content-Type",
                 "application/json",
                 "X-GitHub-Event",
                 event,
                 "X-GitHub-Delivery",
-                Receiver.newId(),
+                ReceiverClient.newId(),
                 "X-Hub-Signature-256",
                 "sha256=" + sign(secret, body));
         running.client().post("/webhooks/github", headers, body);

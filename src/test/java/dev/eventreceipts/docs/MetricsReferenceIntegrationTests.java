@@ -3,11 +3,12 @@ package dev.eventreceipts.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.Project;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
@@ -15,7 +16,6 @@ import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Map;
@@ -57,12 +57,11 @@ class MetricsReferenceIntegrationTests {
             send(running, "shop", "200", "2026-01-01T00:00:00Z"); // is superseded
             send(running, "shop", "422", "2026-01-01T00:00:00Z"); // fails, and opens an incident
             send(running, "stranger", "200", "2026-01-01T00:00:00Z");
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> send(running, "till", "200", "2026-01-01T00:00:00Z") == 429);
+            await().until(() -> send(running, "till", "200", "2026-01-01T00:00:00Z") == 429);
 
             Set<String> declared = findNamesInSources();
             Map<String, Meter.Id> meters = new TreeMap<>();
-            await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            await().untilAsserted(() -> {
                 running.runTasksOf("OutboxMetrics");
                 running.bean(MeterRegistry.class)
                         .forEachMeter(meter -> meters.put(meter.getId().getName(), meter.getId()));
@@ -75,19 +74,15 @@ class MetricsReferenceIntegrationTests {
 
     /** @param status the event's subject, with which the target answers */
     private static int send(RunningReceiver running, String producer, String status, String time) {
-        Map<String, String> headers = Receiver.headers(Receiver.newId());
-        headers.putAll(Map.of(
-                "ce-type",
-                "price",
-                "ce-source",
-                "urn:checkout:" + producer + ":1",
-                "ce-subject",
-                status,
-                "ce-time",
-                time));
+        Map<String, String> headers = EventBuilder.order()
+                .type("price")
+                .source("urn:checkout:" + producer + ":1")
+                .subject(status)
+                .time(time)
+                .headers();
         return running.client()
                 .as("Bearer " + producer + "-token")
-                .post("/events", headers, Receiver.data(1, "paid"))
+                .post("/events", headers, ReceiverClient.data(1, "paid"))
                 .status();
     }
 

@@ -2,7 +2,7 @@ package dev.eventreceipts.docs;
 
 import com.github.therapi.runtimejavadoc.Comment;
 import com.github.therapi.runtimejavadoc.CommentFormatter;
-import dev.eventreceipts.Project;
+import dev.eventreceipts.fixtures.Project;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;

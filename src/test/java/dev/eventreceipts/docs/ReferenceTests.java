@@ -5,8 +5,8 @@ import static dev.eventreceipts.docs.ReferencePage.sentence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.therapi.runtimejavadoc.RuntimeJavadoc;
-import dev.eventreceipts.Project;
 import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.fixtures.Project;
 import dev.eventreceipts.support.web.ProblemType;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package dev.eventreceipts.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.therapi.runtimejavadoc.RuntimeJavadoc;
-import dev.eventreceipts.Project;
 import dev.eventreceipts.core.provider.ProviderDefinition;
+import dev.eventreceipts.fixtures.Project;
 import java.io.IOException;
 import java.lang.reflect.Parameter;
 import java.lang.reflect.RecordComponent;

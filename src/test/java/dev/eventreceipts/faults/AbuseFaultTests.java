@@ -4,16 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.RawHttp;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Together;
-import dev.eventreceipts.WebServer;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.RawHttp;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.Together;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -85,7 +84,7 @@ class AbuseFaultTests {
 
     private static int deliver(PackagedReceiver receiver) {
         return receiver.client()
-                .binary(Receiver.newId(), Receiver.data(1, "paid"))
+                .binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
                 .status();
     }
 
@@ -149,26 +148,23 @@ class AbuseFaultTests {
                                 "true",
                                 "EVENTRECEIPTS_TARGETS_SINK_CONCURRENCY",
                                 "256"))) {
-            Receiver client = receiver.client();
-            Map<String, String> json = Map.of("Content-Type", "application/json");
-            assertThat(client.post("/consumers/all/pause", json, "{}").status()).isEqualTo(200);
+            ReceiverClient client = receiver.client();
+            assertThat(client.postJson("/consumers/all/pause", "{}").status()).isEqualTo(200);
             for (int i = 0; i < 256; i++) {
                 assertThat(client.binary("large-" + i, "{\"text\":\"" + "x".repeat(1_000_000) + "\"}")
                                 .status())
                         .isEqualTo(201);
             }
 
-            client.post("/consumers/all/resume", json, "{}");
+            client.postJson("/consumers/all/resume", "{}");
 
-            await().atMost(Duration.ofMinutes(1))
-                    .untilAsserted(() -> assertThat(client.get("/messages?outcome=delivered")
-                                    .body()
-                                    .path("items"))
-                            .isNotEmpty());
+            await().untilAsserted(() -> assertThat(
+                            client.get("/messages?outcome=delivered").body().path("items"))
+                    .isNotEmpty());
         }
     }
 
-    private static Receiver.Response sendSigned(PackagedReceiver receiver, String body)
+    private static ReceiverClient.Response sendSigned(PackagedReceiver receiver, String body)
             throws GeneralSecurityException {
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec("made-up-secret".getBytes(UTF_8), "HmacSHA256"));

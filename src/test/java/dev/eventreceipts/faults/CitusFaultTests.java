@@ -3,9 +3,9 @@ package dev.eventreceipts.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -47,7 +47,7 @@ class CitusFaultTests {
                 reads: [{ field: status, type: string }]
                 deliver-to: unreachable
                 """.formatted(
-                        Receiver.TYPE));
+                        ReceiverClient.TYPE));
         Map<String, String> environment = new HashMap<>(Database.environment(coordinator.port()));
         environment.put("EVENTRECEIPTS_TARGETS_UNREACHABLE_URL", "http://127.0.0.1:1");
         environment.put("EVENTRECEIPTS_TARGETS_UNREACHABLE_IDEMPOTENT", "true");
@@ -87,7 +87,7 @@ class CitusFaultTests {
 
         assertThat(producers.counted(Producers.UNAVAILABLE)).isEqualTo(unavailable);
         assertThat(receiver.client()
-                        .binary("rejected", Receiver.data(9, "paid"))
+                        .binary("rejected", ReceiverClient.data(9, "paid"))
                         .status())
                 .isEqualTo(422);
         for (String path : List.of("/receipts", "/incidents", "/messages", "/console")) {
@@ -145,7 +145,9 @@ class CitusFaultTests {
     }
 
     private String send(String id, int version) {
-        return receiver.client().binary(id, Receiver.data(version, "paid")).line();
+        return receiver.client()
+                .binary(id, ReceiverClient.data(version, "paid"))
+                .line();
     }
 
     private void deliver(int round) throws InterruptedException {

@@ -2,10 +2,10 @@ package dev.eventreceipts.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.Together;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.Together;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -104,7 +104,7 @@ class ConcurrentDeliveryFaultTests {
     }
 
     private List<Response> deliver(int times, String id, IntFunction<String> status) throws InterruptedException {
-        return Together.times(times, n -> instances.next(n).binary(id, Receiver.data(1, status.apply(n))));
+        return Together.times(times, n -> instances.next(n).binary(id, ReceiverClient.data(1, status.apply(n))));
     }
 
     /** Returns when both instances wait for a row that another transaction holds. */

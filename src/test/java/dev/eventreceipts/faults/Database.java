@@ -3,8 +3,8 @@ package dev.eventreceipts.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.PostgresServer;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,10 +48,8 @@ final class Database implements AutoCloseable {
     /** Makes a standby the primary. A query that waits for this would hold up the replay of the log. */
     void promote() {
         jdbc().sql("select pg_promote(false)").query().singleValue();
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> !jdbc().sql("select pg_is_in_recovery()")
-                        .query(Boolean.class)
-                        .single());
+        await().until(() ->
+                !jdbc().sql("select pg_is_in_recovery()").query(Boolean.class).single());
     }
 
     private EmbeddedPostgres start() throws IOException {

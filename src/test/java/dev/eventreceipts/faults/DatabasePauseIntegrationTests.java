@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.traffic.Gap;
 import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.faults.Proxy.Network;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -119,7 +119,7 @@ class DatabasePauseIntegrationTests {
         assertThat(responses).extracting(CompletableFuture::join).containsExactly(503, 503, 401);
         proxy.set(Network.UP);
 
-        await().atMost(TIMEOUT).until(() -> output.getAll().contains("Events from github may be missing"));
+        await().until(() -> output.getAll().contains("Events from github may be missing"));
         ProducerActivity activity = running.bean(ProducerActivity.class);
         assertThat(activity.findGaps("github")).map(Gap::deliveries).containsExactly(1L);
         Gap gap = activity.findGaps("github").get(0);
@@ -135,7 +135,7 @@ class DatabasePauseIntegrationTests {
     }
 
     private static CompletableFuture<Integer> send(String producer, String secret) throws GeneralSecurityException {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         String body = "{\"ref\":\"" + id + "\"}";
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(secret.getBytes(UTF_8), "HmacSHA256"));

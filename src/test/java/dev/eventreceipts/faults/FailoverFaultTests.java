@@ -3,9 +3,9 @@ package dev.eventreceipts.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.WebServer;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -48,7 +48,7 @@ class FailoverFaultTests {
                 reads: [{ field: status, type: string }]
                 deliver-to: target
                 """.formatted(
-                        Receiver.TYPE));
+                        ReceiverClient.TYPE));
         primary = new Database(directory.resolve("primary"));
         standby = primary.startStandby(directory.resolve("standby"));
         Map<String, String> environment = new HashMap<>(Database.environment(primary.port()));
@@ -103,7 +103,7 @@ class FailoverFaultTests {
             assertThat(send(unconfirmed)).isEqualTo(Producers.UNAVAILABLE);
         }
         assertThat(receiver.client()
-                        .binary("rejected", Receiver.data(9, "paid"))
+                        .binary("rejected", ReceiverClient.data(9, "paid"))
                         .line())
                 .isEqualTo(Producers.UNAVAILABLE);
         await().atMost(MAX_OUTAGE).until(() -> !isReady());
@@ -147,7 +147,7 @@ class FailoverFaultTests {
 
     private String send(Producers.Event event) {
         return receiver.client()
-                .binary(event.id(), Receiver.data(1, event.status()))
+                .binary(event.id(), ReceiverClient.data(1, event.status()))
                 .line();
     }
 

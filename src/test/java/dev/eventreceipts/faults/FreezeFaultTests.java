@@ -3,10 +3,10 @@ package dev.eventreceipts.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.WebServer;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.WebServer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -76,8 +76,7 @@ class FreezeFaultTests {
     }
 
     private static void deliver(PackagedReceiver instance, int customer) {
-        Map<String, String> headers = Receiver.headers(Receiver.newId());
-        headers.put("ce-type", "change");
+        Map<String, String> headers = EventBuilder.order().type("change").headers();
         String data = "{\"schemaVersion\":1,\"customer\":\"%s\"}".formatted(customer);
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> instance.client().post("/events", headers, data).status() < 300);

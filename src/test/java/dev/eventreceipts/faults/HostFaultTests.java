@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.stripe.net.Webhook;
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.Project;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.core.cloudevent.Fingerprint;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -47,7 +47,7 @@ class HostFaultTests {
             "select delivery from stock_entry");
 
     /** Sends one event, freshly signed each time. */
-    private interface Event extends Function<Receiver, Response> {}
+    private interface Event extends Function<ReceiverClient, Response> {}
 
     private final List<String> ids = new ArrayList<>();
     private final Set<Event> unacknowledged = ConcurrentHashMap.newKeySet();
@@ -63,9 +63,7 @@ class HostFaultTests {
                     addEvents(jdbc);
                     int rows = countRows(jdbc) + 1 + random.nextInt(IDS_PER_ROUND * EFFECTS.size() / 2);
                     var sending = CompletableFuture.runAsync(() -> sendUnacknowledged(shop));
-                    await().atMost(Duration.ofMinutes(1))
-                            .pollInterval(Duration.ofMillis(10))
-                            .until(() -> countRows(jdbc) >= rows);
+                    await().pollInterval(Duration.ofMillis(10)).until(() -> countRows(jdbc) >= rows);
                     shop.kill();
                     assertThat(shop.exitCode()).isEqualTo(137);
                     sending.join();
@@ -152,16 +150,15 @@ class HostFaultTests {
                     create or replace trigger block_batch before insert on stock_entry
                         for each row execute function block_batch()""".formatted(BATCH_LOCK, row));
             for (int i = 0; i < IDS_PER_ROUND; i++) {
-                String id = Receiver.newId();
+                String id = ReceiverClient.newId();
                 assertThat(fromWarehouse(id).apply(client(shop)).state()).isEqualTo("effect-recorded");
                 ids.add(id);
             }
             connection.commit(); // This unlocks the table, but keeps the advisory lock.
 
             String isBlocked = "select count(*) > 0 from pg_locks where not granted and objid = " + BATCH_LOCK;
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() ->
-                            database.jdbc().sql(isBlocked).query(Boolean.class).single());
+            await().until(() ->
+                    database.jdbc().sql(isBlocked).query(Boolean.class).single());
             shop.kill();
             assertThat(shop.exitCode()).isEqualTo(137);
         }
@@ -181,14 +178,14 @@ class HostFaultTests {
         return PackagedReceiver.start(jar, directory, environment);
     }
 
-    private static Receiver client(PackagedReceiver shop) {
+    private static ReceiverClient client(PackagedReceiver shop) {
         return shop.client().below("/event-receipts");
     }
 
     private void addEvents(JdbcClient jdbc) {
         List<String> added = new ArrayList<>();
         for (int i = 0; i < IDS_PER_ROUND; i++) {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             added.add(id);
             unacknowledged.addAll(events(id));
         }
@@ -199,7 +196,7 @@ class HostFaultTests {
     }
 
     private void sendUnacknowledged(PackagedReceiver shop) {
-        Receiver receiver = client(shop);
+        ReceiverClient receiver = client(shop);
         List.copyOf(unacknowledged).parallelStream().forEach(event -> {
             try {
                 Response response = event.apply(receiver);

@@ -2,9 +2,9 @@ package dev.eventreceipts.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.LargeDatabase;
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.fixtures.LargeDatabase;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;

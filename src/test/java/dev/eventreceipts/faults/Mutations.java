@@ -1,6 +1,6 @@
 package dev.eventreceipts.faults;
 
-import dev.eventreceipts.Receiver;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import java.util.List;
 import java.util.Random;
 
@@ -23,15 +23,15 @@ final class Mutations {
 
     /** A valid request in binary or structured mode, with a length or chunked. */
     String valid(String id) {
-        String data = Receiver.data(1, "paid");
+        String data = ReceiverClient.data(1, "paid");
         StringBuilder request = new StringBuilder("POST /events HTTP/1.1\r\nHost: x\r\n");
         String body = data;
         if (random.nextBoolean()) {
-            Receiver.headers(id).forEach((name, value) -> request.append(name + ": " + value + "\r\n"));
+            ReceiverClient.headers(id).forEach((name, value) -> request.append(name + ": " + value + "\r\n"));
         } else {
             request.append("Content-Type: application/cloudevents+json\r\n");
             body = """
-                    {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"order-104","data":%s}""".formatted(id, Receiver.SOURCE, Receiver.TYPE, data);
+                    {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"order-104","data":%s}""".formatted(id, ReceiverClient.SOURCE, ReceiverClient.TYPE, data);
         }
         return random.nextInt(4) == 0
                 ? request + "Transfer-Encoding: chunked\r\n\r\n" + Integer.toHexString(body.length()) + "\r\n" + body

@@ -5,14 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OpenIdProvider;
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.Project;
-import dev.eventreceipts.RawHttp;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RoundRobin;
-import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OpenIdProvider;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.RawHttp;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RoundRobin;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,11 +38,11 @@ class NginxFaultTests {
             int port = PackagedReceiver.freePort();
             Process nginx = start(port, receiver.port());
             try {
-                Receiver client = new Receiver(port);
-                String data = Receiver.data(1, "paid");
+                ReceiverClient client = new ReceiverClient(port);
+                String data = ReceiverClient.data(1, "paid");
                 await().ignoreExceptions()
                         .until(() -> client.get("/actuator/health/readiness").status() == 200);
-                Map<String, String> headers = Receiver.headers("long");
+                Map<String, String> headers = ReceiverClient.headers("long");
                 headers.put("ce-note", "n".repeat(63 * 1024));
                 assertThat(client.post("/events?access_token=secret", headers, data)
                                 .line())
@@ -72,7 +72,8 @@ class NginxFaultTests {
                 await().pollInterval(Duration.ofSeconds(2))
                         .atMost(Duration.ofSeconds(40))
                         .until(() -> {
-                            assertThat(client.binary(Receiver.newId(), data).status())
+                            assertThat(client.binary(ReceiverClient.newId(), data)
+                                            .status())
                                     .isEqualTo(201);
                             return attackers.stream()
                                     .filter(attacker -> attacker.send("a"))
@@ -109,7 +110,8 @@ class NginxFaultTests {
             Process nginx = start(port, receiver.port());
             try {
                 await().ignoreExceptions()
-                        .until(() -> new Receiver(port).get("/console/login").status() == 200);
+                        .until(() ->
+                                new ReceiverClient(port).get("/console/login").status() == 200);
                 for (String host : List.of("receipts.example:9443", "receipts.example")) {
                     try (RawHttp browser = new RawHttp(port)) {
                         browser.send("GET /console/login/oidc HTTP/1.0\r\nHost: " + host + "\r\n\r\n");
@@ -137,11 +139,11 @@ class NginxFaultTests {
                     "127.0.0.1:%d max_fails=0; server 127.0.0.1:%d backup"
                             .formatted(stopping.getAddress().getPort(), receiver.port()));
             try {
-                Receiver client = new Receiver(port);
+                ReceiverClient client = new ReceiverClient(port);
                 await().ignoreExceptions()
                         .until(() -> client.get("/actuator/health/readiness").status() == 200);
 
-                assertThat(client.binary(Receiver.newId(), Receiver.data(1, "paid"))
+                assertThat(client.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
                                 .status())
                         .isEqualTo(201);
                 assertThat(client.post("/webhooks/nobody", Map.of(), "{}").text())

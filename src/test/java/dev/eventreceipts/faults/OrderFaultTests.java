@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.faults.KeyLog.Event;
 import dev.eventreceipts.faults.KeyLog.Message;
 import dev.eventreceipts.faults.KeyLog.Violation;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.outbound.listener.StripeEvents;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -187,7 +187,8 @@ class OrderFaultTests {
     }
 
     private boolean isAcknowledged(String batch) {
-        Receiver receiver = instances.get(random.nextInt(instances.size())).client();
+        ReceiverClient receiver =
+                instances.get(random.nextInt(instances.size())).client();
         try {
             Response response =
                     receiver.post("/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch);
@@ -202,7 +203,7 @@ class OrderFaultTests {
         Instant time = Instant.parse("2026-01-01T00:00:00Z").plusSeconds(event.second());
         return """
                 {"specversion":"1.0", "id":"%s", "source":"%s", "type":"change", "subject":"not the key", "time":"%s",
-                 "data":{"schemaVersion":1, "customer":"%s", "details":%s}}""".formatted(event.id(), Receiver.SOURCE, time, event.key(), PAYLOAD);
+                 "data":{"schemaVersion":1, "customer":"%s", "details":%s}}""".formatted(event.id(), ReceiverClient.SOURCE, time, event.key(), PAYLOAD);
     }
 
     /**

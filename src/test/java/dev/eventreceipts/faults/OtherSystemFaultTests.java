@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.WebServer;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -106,8 +106,8 @@ class OtherSystemFaultTests {
 
     private static void send(TwoInstances instances, String type, int count) {
         for (int i = 0; i < count; i++) {
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
-            headers.put("ce-type", "com.acme.review." + type);
+            Map<String, String> headers =
+                    EventBuilder.order().type("com.acme.review." + type).headers();
             assertThat(instances
                             .next(i)
                             .post("/events", headers, "{\"schemaVersion\":1,\"number\":%s}".formatted(i))

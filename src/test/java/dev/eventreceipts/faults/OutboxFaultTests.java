@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.WebServer;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -272,7 +272,7 @@ class OutboxFaultTests {
                     accepts: [{ version: 1 }]
                     reads: [{ field: status, type: string }]
                     deliver-to: %1$s
-                    """.formatted(target, Receiver.TYPE));
+                    """.formatted(target, ReceiverClient.TYPE));
         }
         Files.writeString(directory.resolve("application.yaml"), """
                 spring.profiles.active: faults

@@ -2,7 +2,7 @@ package dev.eventreceipts.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.PackagedReceiver;
+import dev.eventreceipts.fixtures.PackagedReceiver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

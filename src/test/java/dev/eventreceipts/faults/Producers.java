@@ -2,9 +2,9 @@ package dev.eventreceipts.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.Together;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.Together;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,14 +44,14 @@ final class Producers {
     /** What a response says about an event. */
     private record Acknowledged(String receipt, String status) {}
 
-    private final IntFunction<Receiver> instances;
+    private final IntFunction<ReceiverClient> instances;
     private final Map<String, Queue<Acknowledged>> acknowledged = new ConcurrentHashMap<>();
     private final Map<String, AtomicInteger> firstDeliveries = new ConcurrentHashMap<>();
     private final Map<String, AtomicInteger> counts = new ConcurrentSkipListMap<>();
     private final AtomicLong slowest = new AtomicLong();
 
     /** @param instances the instance for the n-th attempt */
-    Producers(IntFunction<Receiver> instances) {
+    Producers(IntFunction<ReceiverClient> instances) {
         this.instances = instances;
     }
 
@@ -107,11 +107,11 @@ final class Producers {
     }
 
     /** Sends once; true if the outcome is known. */
-    private boolean send(Event event, Receiver receiver) {
+    private boolean send(Event event, ReceiverClient receiver) {
         long start = System.nanoTime();
         Response response;
         try {
-            response = receiver.binary(event.id(), Receiver.data(1, event.status()));
+            response = receiver.binary(event.id(), ReceiverClient.data(1, event.status()));
         } catch (UncheckedIOException e) {
             count(CUT);
             return false;

@@ -3,11 +3,10 @@ package dev.eventreceipts.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.Receiver;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -29,23 +28,23 @@ class ReplayFaultTests {
     @Test
     void otherInstanceContinuesTheReplay() throws Exception {
         Path contract = Files.createDirectory(directory.resolve("contracts")).resolve("orders.yaml");
-        Files.writeString(contract, CONTRACT.formatted(Receiver.TYPE, 1));
+        Files.writeString(contract, CONTRACT.formatted(ReceiverClient.TYPE, 1));
         int events = Scale.of(10_000);
         try (Database database = new Database(directory.resolve("postgres"));
                 TwoInstances instances = new TwoInstances(directory, Database.environment(database.port()))) {
-            Receiver survivor = instances.next(1);
+            ReceiverClient survivor = instances.next(1);
             for (int i = 0; i < events; i++) {
-                assertThat(survivor.binary("evt-" + i, Receiver.data(3, "paid")).status())
+                assertThat(survivor.binary("evt-" + i, ReceiverClient.data(3, "paid"))
+                                .status())
                         .isEqualTo(422);
             }
-            Files.writeString(contract, CONTRACT.formatted(Receiver.TYPE, 3));
+            Files.writeString(contract, CONTRACT.formatted(ReceiverClient.TYPE, 3));
             for (int i = 0; i < 2; i++) {
-                Receiver receiver = instances.next(i);
+                ReceiverClient receiver = instances.next(i);
                 await().until(() -> receiver.get("/consumers").text().contains("\"version\":3"));
             }
 
-            String replay = survivor.post(
-                            "/replays", Map.of("Content-Type", "application/json"), "{\"rejections\":{},\"rate\":1000}")
+            String replay = survivor.postJson("/replays", "{\"rejections\":{},\"rate\":1000}")
                     .at("/href");
             await().until(() -> done(survivor, replay) > events / 10);
             instances.process(0).kill();
@@ -63,7 +62,7 @@ class ReplayFaultTests {
         }
     }
 
-    private static long done(Receiver receiver, String replay) {
+    private static long done(ReceiverClient receiver, String replay) {
         return receiver.get(replay).body().path("done").longValue();
     }
 }

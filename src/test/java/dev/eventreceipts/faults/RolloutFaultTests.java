@@ -3,9 +3,9 @@ package dev.eventreceipts.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.WebServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.outbound.listener.StripeEvents;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -92,7 +92,7 @@ class RolloutFaultTests {
             awaitEvents();
             Events underNewRelease = new Events(rolloutBegan, findFirstUnacknowledged());
             instances.replace(1, oldRelease);
-            await().atMost(Duration.ofMinutes(1)).until(() -> rejectsVersion2(instances.next(0), instances.next(1)));
+            await().until(() -> rejectsVersion2(instances.next(0), instances.next(1)));
             awaitEvents();
             isSending = false;
             load.join();
@@ -120,7 +120,7 @@ class RolloutFaultTests {
      * After the rollback, no instance has the listener or the target of the added consumers. The old listener rejects
      * the events of version 2 that were still waiting for it.
      */
-    private void assertThatMessagesArriveOrAreAnIncident(JdbcClient jdbc, Receiver receiver) {
+    private void assertThatMessagesArriveOrAreAnIncident(JdbcClient jdbc, ReceiverClient receiver) {
         String unfinished = """
                 select distinct target from event_receipts_outbox where state <> 'confirmed'
                     and (target, state, coalesce(result, ''))
@@ -161,13 +161,14 @@ class RolloutFaultTests {
     }
 
     private static void writeContract(Path home, String id, String version, String target) throws IOException {
-        Files.writeString(home.resolve("contracts/" + id + ".yaml"), """
+        Files.writeString(
+                home.resolve("contracts/" + id + ".yaml"), """
                 id: %s
                 types: [%s]
                 versions: ["%s"]
                 reads: [{ field: status, type: string }]
                 deliver-to: %s
-                """.formatted(id, Receiver.TYPE, version, target));
+                """.formatted(id, ReceiverClient.TYPE, version, target));
     }
 
     private CompletableFuture<Void> startProducers(TwoInstances instances) {
@@ -192,7 +193,7 @@ class RolloutFaultTests {
     }
 
     /** Every third event has version 2, so both instances get both versions. */
-    private static boolean send(Receiver receiver, int event) {
+    private static boolean send(ReceiverClient receiver, int event) {
         try {
             Response response = receiver.binary(id(event), data(event % 3 == 0 ? 2 : 1));
             assertThat(response.status()).as(response.text()).isIn(200, 201, 422, 503);
@@ -202,9 +203,10 @@ class RolloutFaultTests {
         }
     }
 
-    private static boolean rejectsVersion2(Receiver... instances) {
+    private static boolean rejectsVersion2(ReceiverClient... instances) {
         return List.of(instances).stream()
-                .allMatch(receiver -> receiver.binary(Receiver.newId(), data(2)).status() == 422);
+                .allMatch(receiver ->
+                        receiver.binary(ReceiverClient.newId(), data(2)).status() == 422);
     }
 
     private static String data(int version) {

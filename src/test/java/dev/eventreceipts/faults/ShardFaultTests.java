@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.Receiver;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.PackagedReceiver;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -134,8 +134,8 @@ class ShardFaultTests {
     private static ProducerRecord<String, String> toRecord(int account, int step) {
         String data = "{\"schemaVersion\":1,\"account\":\"account-%d\",\"number\":%d}".formatted(account, step);
         var record = new ProducerRecord<>("steps", "account-" + account, data);
-        Map<String, String> headers = Receiver.headers(account + "-" + step);
-        headers.put("ce-type", "step");
+        Map<String, String> headers =
+                EventBuilder.order().id(account + "-" + step).type("step").headers();
         headers.forEach((name, value) -> record.headers().add(name.replace("ce-", "ce_"), value.getBytes(UTF_8)));
         return record;
     }

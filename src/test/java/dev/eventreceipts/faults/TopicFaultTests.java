@@ -3,9 +3,9 @@ package dev.eventreceipts.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.Receiver;
 import dev.eventreceipts.faults.Proxy.Network;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -115,7 +115,7 @@ class TopicFaultTests {
                 producer.send(record(
                         i,
                         "{\"lines\":[" + lines + "{}],"
-                                + Receiver.data(1, "paid").substring(1)));
+                                + ReceiverClient.data(1, "paid").substring(1)));
             }
             producer.flush();
             Map<String, String> environment = new HashMap<>(Database.environment(database.port()));
@@ -136,13 +136,13 @@ class TopicFaultTests {
     }
 
     private static ProducerRecord<byte[], byte[]> record(int number) {
-        return record(number, Receiver.data(number % REJECTED == 0 ? 99 : 1, "paid"));
+        return record(number, ReceiverClient.data(number % REJECTED == 0 ? 99 : 1, "paid"));
     }
 
     private static ProducerRecord<byte[], byte[]> record(int number, String data) {
 
         var record = new ProducerRecord<byte[], byte[]>("orders", data.getBytes(StandardCharsets.UTF_8));
-        Receiver.headers("evt-" + number)
+        ReceiverClient.headers("evt-" + number)
                 .forEach((name, value) ->
                         record.headers().add(name.replace("ce-", "ce_"), value.getBytes(StandardCharsets.UTF_8)));
         return record;

@@ -1,7 +1,7 @@
 package dev.eventreceipts.faults;
 
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.Receiver;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -13,7 +13,7 @@ final class TwoInstances implements AutoCloseable {
     private final Path directory;
     private final Map<String, String> environment;
     private final PackagedReceiver[] processes = new PackagedReceiver[2];
-    private final AtomicReferenceArray<Receiver> clients = new AtomicReferenceArray<>(2);
+    private final AtomicReferenceArray<ReceiverClient> clients = new AtomicReferenceArray<>(2);
 
     TwoInstances(Path directory, Map<String, String> environment) {
         this.directory = directory;
@@ -40,7 +40,7 @@ final class TwoInstances implements AutoCloseable {
     }
 
     /** The instance for an attempt, round robin. */
-    Receiver next(int attempt) {
+    ReceiverClient next(int attempt) {
         return clients.get(Math.floorMod(attempt, 2));
     }
 

@@ -7,15 +7,15 @@ import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.RateLimitedException;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.RetryLaterException;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.TenantSecrets;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.provider.OutgoingWebhook;
 import dev.eventreceipts.core.provider.ProviderDefinition;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.outbound.listener.StripeEvents;
 import io.cloudevents.CloudEvent;
 import java.time.Duration;
@@ -31,7 +31,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.springframework.boot.ApplicationRunner;
-import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
@@ -53,7 +52,6 @@ final class ListenerScenario implements AutoCloseable {
     private static final String PAID = "invoice.paid";
     private static final String VOIDED = "invoice.voided";
     private static final List<String> VERSIONS = List.of(StripeEvents.ACACIA, StripeEvents.BASIL);
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
     /** A batch of five would always fail. */
     private static final String BATCH_SIZE = "3";
@@ -309,19 +307,16 @@ final class ListenerScenario implements AutoCloseable {
         String listener = pick(List.copyOf(listeners.keySet()));
         String effects = "select count(*) from effect where listener = ?";
         Long before = jdbc.queryForObject(effects, Long.class, listener);
-        assertThat(operator()
-                        .post("/consumers/" + listener + "/pause", JSON, "")
-                        .status())
+        assertThat(operator().postJson("/consumers/" + listener + "/pause", "").status())
                 .isEqualTo(200);
 
         deliver(6);
         String ofOthers =
                 "select 1 from event_receipts_outbox where consumer <> ? and state not in ('confirmed', 'failed')";
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> jdbc.queryForList(ofOthers, listener).isEmpty());
+        await().until(() -> jdbc.queryForList(ofOthers, listener).isEmpty());
 
         assertThat(jdbc.queryForObject(effects, Long.class, listener)).isEqualTo(before);
-        operator().post("/consumers/" + listener + "/resume", JSON, "");
+        operator().postJson("/consumers/" + listener + "/resume", "");
     }
 
     /** A tenant signs an event for the other tenant's address. */
@@ -377,27 +372,26 @@ final class ListenerScenario implements AutoCloseable {
     }
 
     private void runJob(String path, String request) {
-        Response started = operator().post(path, JSON, request);
+        Response started = operator().postJson(path, request);
         assertThat(started.status()).as(started.text()).isEqualTo(202);
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> operator().get(started.at("/href")).at("/state").equals("finished"));
+        await().until(() -> operator().get(started.at("/href")).at("/state").equals("finished"));
     }
 
     private void finishMessages() {
         String unfinished = "select distinct target, state from event_receipts_outbox where state <> 'confirmed'";
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             for (String target : jdbc.queryForList(
                     "select distinct target from event_receipts_outbox where state = 'failed'", String.class)) {
-                operator().post("/messages/retry?outcome=failed&target=" + target, JSON, "{\"reason\":\"test\"}");
+                operator().postJson("/messages/retry?outcome=failed&target=" + target, "{\"reason\":\"test\"}");
             }
             assertThat(jdbc.queryForList(unfinished)).isEmpty();
         });
     }
 
     /** Uses the newest instance, which has all listeners. */
-    private Receiver operator() {
+    private ReceiverClient operator() {
         RunningReceiver newest = instances.get(instances.size() - 1);
-        return newest.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "secret", UTF_8));
+        return newest.client().asOperator("ada", "secret");
     }
 
     private <T> T pick(List<T> choices) {

@@ -1,7 +1,7 @@
 package dev.eventreceipts.promise;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.PostgresServer;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.PostgresServer;
 import java.io.IOException;
 import java.util.Random;
 import java.util.stream.IntStream;

@@ -4,19 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.operations.replay.RejectionResolver;
 import dev.eventreceipts.operations.retention.ManualRetention;
 import dev.eventreceipts.promise.Model.Contract;
 import dev.eventreceipts.promise.Model.Debt;
 import dev.eventreceipts.promise.Model.Event;
 import dev.eventreceipts.promise.Model.Rejection;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -30,7 +30,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 import tools.jackson.databind.JsonNode;
@@ -45,7 +44,6 @@ final class Scenario implements AutoCloseable {
     private static final List<String> PRODUCERS = List.of("shop", "partner");
     private static final List<String> STATUSES = List.of("first", "changed");
     private static final List<String> AMOUNT_FIELDS = List.of("amount", "total");
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
     /** With the object around it, this is as deep as data may be. It fits only into binary mode. */
     private static final String DEEPEST = "[".repeat(63) + "]".repeat(63);
@@ -81,7 +79,7 @@ final class Scenario implements AutoCloseable {
     private final String database;
     private final Random random;
     private RunningReceiver running;
-    private Receiver receiver;
+    private ReceiverClient receiver;
     private int deliveries;
 
     Scenario(String database, Random random) {
@@ -133,10 +131,10 @@ final class Scenario implements AutoCloseable {
         history.add("the target answers");
         String unfinished =
                 "select * from event_receipts_outbox where state not in ('confirmed', 'superseded', 'dismissed')";
-        target.answerDuring(() -> await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(running.bean(JdbcTemplate.class).queryForList(unfinished))
-                        .as("unfinished messages")
-                        .isEmpty()));
+        target.answerDuring(() -> await().untilAsserted(
+                        () -> assertThat(running.bean(JdbcTemplate.class).queryForList(unfinished))
+                                .as("unfinished messages")
+                                .isEmpty()));
         Set<Debt> superseded = readAll("/messages?outcome=superseded&limit=200").stream()
                 .map(Scenario::toDebt)
                 .collect(Collectors.toSet());
@@ -164,7 +162,7 @@ final class Scenario implements AutoCloseable {
         for (String producer : PRODUCERS) { // Its name is its token.
             String prefix = "--event-receipts.producers." + producer;
             settings.add(prefix + ".in-process=true");
-            settings.add(prefix + ".sources=" + Receiver.SOURCE);
+            settings.add(prefix + ".sources=" + ReceiverClient.SOURCE);
             settings.add(prefix + ".tokens=" + Fingerprint.sha256(producer.getBytes(UTF_8)));
         }
         for (String consumer : CONSUMERS) {
@@ -175,7 +173,7 @@ final class Scenario implements AutoCloseable {
         settings.add("--event-receipts.producers.partner.acknowledge-rejected=true");
         settings.add("--event-receipts.keep-undeclared-consumers=0s");
         running = RunningReceiver.start(database, settings.toArray(String[]::new));
-        receiver = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "secret", UTF_8));
+        receiver = running.client().asOperator("ada", "secret");
         running.cancelTasksOf("RetentionJob");
         running.cancelTasksOf("RejectionResolver");
     }
@@ -327,7 +325,7 @@ final class Scenario implements AutoCloseable {
         pickOpenRejection().ifPresent(rejection -> {
             history.add("replay " + rejection);
 
-            Response response = receiver.post(rejection.href() + "/replay", JSON, "{}");
+            Response response = receiver.postJson(rejection.href() + "/replay", "{}");
 
             assertThat(response.state()).as(response.text()).isNotEmpty();
             model.replay(rejection);
@@ -366,9 +364,8 @@ final class Scenario implements AutoCloseable {
 
     /** Returns the job's address once it has finished. */
     private String runJob(String path, String request) {
-        String job = receiver.post(path, JSON, request).at("/href");
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> !receiver.get(job).at("/state").equals("running"));
+        String job = receiver.postJson(path, request).at("/href");
+        await().until(() -> !receiver.get(job).at("/state").equals("running"));
         assertThat(receiver.get(job).at("/state")).isEqualTo("finished");
         return job;
     }
@@ -386,7 +383,8 @@ final class Scenario implements AutoCloseable {
         history.add("erase " + id);
 
         String erasure = runJob(
-                "/erasures", "{\"source\":\"%s\",\"id\":\"%s\",\"reason\":\"asked\"}".formatted(Receiver.SOURCE, id));
+                "/erasures",
+                "{\"source\":\"%s\",\"id\":\"%s\",\"reason\":\"asked\"}".formatted(ReceiverClient.SOURCE, id));
 
         assertThat(receiver.get("/audit?target=" + erasure).body().findValuesAsString("action"))
                 .contains("erase");
@@ -400,7 +398,7 @@ final class Scenario implements AutoCloseable {
         pickOpenRejection().ifPresent(rejection -> {
             history.add("dismiss " + rejection);
 
-            receiver.post(rejection.href() + "/dismiss", JSON, "{\"reason\":\"not needed\"}");
+            receiver.postJson(rejection.href() + "/dismiss", "{\"reason\":\"not needed\"}");
 
             assertThat(receiver.get("/audit?target=" + rejection.href()).at("/items/0/outcome"))
                     .isEqualTo("dismissed");
@@ -473,10 +471,12 @@ final class Scenario implements AutoCloseable {
     }
 
     private static Map<String, String> headers(Event event) {
-        Map<String, String> headers = Receiver.headers(event.id());
-        headers.put("ce-type", event.type());
-        headers.put("ce-subject", Target.keyOf(event.id()));
-        headers.put("ce-time", Target.timeOf(event.id()).toString());
+        Map<String, String> headers = EventBuilder.order()
+                .id(event.id())
+                .type(event.type())
+                .subject(Target.keyOf(event.id()))
+                .time(Target.timeOf(event.id()).toString())
+                .headers();
         return headers;
     }
 
@@ -484,7 +484,7 @@ final class Scenario implements AutoCloseable {
         String template = """
                 {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"%s","time":"%s","data":%s}""";
         return template.formatted(
-                event.id(), Receiver.SOURCE, event.type(), subject, Target.timeOf(event.id()), data(event));
+                event.id(), ReceiverClient.SOURCE, event.type(), subject, Target.timeOf(event.id()), data(event));
     }
 
     private static String yaml(String consumer, Contract contract) {
@@ -512,7 +512,7 @@ final class Scenario implements AutoCloseable {
         return Model.producerOf(event.id()).equals("partner");
     }
 
-    private Receiver producerOf(Event event) {
+    private ReceiverClient producerOf(Event event) {
         return receiver.as("Bearer " + Model.producerOf(event.id()));
     }
 

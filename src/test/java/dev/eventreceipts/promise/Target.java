@@ -3,7 +3,7 @@ package dev.eventreceipts.promise;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
-import dev.eventreceipts.WebServer;
+import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.promise.Model.Debt;
 import java.io.IOException;
 import java.io.UncheckedIOException;

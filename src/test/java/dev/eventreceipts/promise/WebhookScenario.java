@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.provider.IncomingWebhook;
 import dev.eventreceipts.core.provider.OutgoingWebhook;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.operations.retention.ManualRetention;
 import dev.eventreceipts.outbound.listener.StripeEvents;
 import java.io.IOException;
@@ -31,7 +31,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 
@@ -49,7 +48,6 @@ final class WebhookScenario implements AutoCloseable {
     private static final String SECRET = "made-up-secret";
     private static final Pattern MARKER = Pattern.compile("sub_(\\d+)_[ab]");
     private static final List<String> TYPES = List.of("invoice.paid", "invoice.voided");
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
     private static final String REASON = "{\"reason\":\"test\"}";
 
     private record Booking(String marker, String idempotencyKey, String body, boolean isSigned) {}
@@ -78,7 +76,7 @@ final class WebhookScenario implements AutoCloseable {
     private final ContractDirectory contracts = new ContractDirectory();
     private final Random random;
     private final RunningReceiver running;
-    private final Receiver operator;
+    private final ReceiverClient operator;
     private int deliveries;
     private boolean subscribesToAll;
 
@@ -96,7 +94,7 @@ final class WebhookScenario implements AutoCloseable {
                 "--event-receipts.producers.stripe.forward-to=" + service.url(),
                 "--event-receipts.operators.ada.role=admin",
                 "--event-receipts.operators.ada.password=" + BCrypt.hashpw("secret", BCrypt.gensalt(4)));
-        operator = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "secret", UTF_8));
+        operator = running.client().asOperator("ada", "secret");
     }
 
     /** The service rejects some events at first, with 401, which is retried, or with 422, which needs an operator. */
@@ -196,7 +194,7 @@ final class WebhookScenario implements AutoCloseable {
     /** The status is 400 if the rejection is no identity conflict. */
     private void recordAsNew() {
         pick(findOpenRejections()).ifPresent(href -> {
-            Response response = operator.post(href + "/record-as-new", JSON, REASON);
+            Response response = operator.postJson(href + "/record-as-new", REASON);
             assertThat(response.status()).as(response.text()).isLessThan(500);
         });
     }
@@ -204,7 +202,7 @@ final class WebhookScenario implements AutoCloseable {
     private void dismiss() {
         pick(findOpenRejections()).ifPresent(href -> {
             dismissed.add(findMarker(operator.get(href).text()));
-            operator.post(href + "/dismiss", JSON, REASON);
+            operator.postJson(href + "/dismiss", REASON);
             mayBeUnhandled = !subscribesToAll;
         });
     }
@@ -216,7 +214,7 @@ final class WebhookScenario implements AutoCloseable {
                 .toList();
         pick(candidates).ifPresent(booking -> {
             String path = "/messages/%s/resend".formatted(booking.idempotencyKey.replace("\"", ""));
-            Response response = operator.post(path, JSON, "{\"reason\":\"repaired\",\"processAgain\":true}");
+            Response response = operator.postJson(path, "{\"reason\":\"repaired\",\"processAgain\":true}");
             assertThat(response.status()).as(response.text()).isEqualTo(200);
             resends.put(booking.marker, 1);
         });
@@ -231,17 +229,16 @@ final class WebhookScenario implements AutoCloseable {
     }
 
     private void runJob(String path, String request) {
-        Response started = operator.post(path, JSON, request);
+        Response started = operator.postJson(path, request);
         assertThat(started.status()).as(started.text()).isEqualTo(202);
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> operator.get(started.at("/href")).at("/state").equals("finished"));
+        await().until(() -> operator.get(started.at("/href")).at("/state").equals("finished"));
     }
 
     /** Asks the table, because a list can miss a message that changes its state just then. */
     private void finishMessages() {
         String unfinished = "select receipt from event_receipts_outbox where state <> 'confirmed'";
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
-            operator.post("/messages/retry?target=forward-stripe&outcome=failed", JSON, REASON);
+        await().untilAsserted(() -> {
+            operator.postJson("/messages/retry?target=forward-stripe&outcome=failed", REASON);
             assertThat(running.bean(JdbcTemplate.class).queryForList(unfinished))
                     .isEmpty();
         });

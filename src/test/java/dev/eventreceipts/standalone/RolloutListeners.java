@@ -1,8 +1,8 @@
 package dev.eventreceipts.standalone;
 
 import dev.eventreceipts.Receipt;
-import dev.eventreceipts.Receiver;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import org.springframework.context.annotation.Profile;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
@@ -30,12 +30,12 @@ abstract class RolloutListeners {
             super(jdbc);
         }
 
-        @WebhookListener(id = "changed-listener", type = Receiver.TYPE, versions = "1")
+        @WebhookListener(id = "changed-listener", type = ReceiverClient.TYPE, versions = "1")
         void changed(Order order, Receipt receipt) {
             insertRow(receipt);
         }
 
-        @WebhookListener(id = "removed-listener", type = Receiver.TYPE, versions = "*")
+        @WebhookListener(id = "removed-listener", type = ReceiverClient.TYPE, versions = "*")
         void removed(Order order, Receipt receipt) {
             insertRow(receipt);
         }
@@ -49,12 +49,12 @@ abstract class RolloutListeners {
             super(jdbc);
         }
 
-        @WebhookListener(id = "changed-listener", type = Receiver.TYPE, versions = "*")
+        @WebhookListener(id = "changed-listener", type = ReceiverClient.TYPE, versions = "*")
         void changed(Order order, Receipt receipt) {
             insertRow(receipt);
         }
 
-        @WebhookListener(id = "added-listener", type = Receiver.TYPE, versions = "*")
+        @WebhookListener(id = "added-listener", type = ReceiverClient.TYPE, versions = "*")
         void added(Order order, Receipt receipt) {
             insertRow(receipt);
         }

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.EventOrder;
-import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.RateLimitedException;
 import dev.eventreceipts.RetryLaterException;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.autoconfigure.ReceiverContext;
+import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.outbound.outbox.Outbox;
 import dev.eventreceipts.outbound.outbox.PauseService;
 import java.time.Duration;

@@ -13,10 +13,10 @@ import com.stripe.model.checkout.Session;
 import dev.eventreceipts.At;
 import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.Receipt;
-import dev.eventreceipts.Receiver;
 import dev.eventreceipts.TenantSecrets;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.autoconfigure.ReceiverContext;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import io.cloudevents.CloudEvent;
 import io.cloudevents.core.builder.CloudEventBuilder;
 import java.io.IOException;
@@ -52,7 +52,7 @@ class WebhookTesterIntegrationTests {
     @Autowired
     JdbcTemplate jdbc;
 
-    private final String id = Receiver.newId();
+    private final String id = ReceiverClient.newId();
 
     record Invoice(String id, String customer, long amountPaid) {
 

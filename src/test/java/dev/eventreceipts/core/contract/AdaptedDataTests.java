@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.core.cloudevent.ValidEvent;
-import java.util.Map;
+import dev.eventreceipts.fixtures.EventBuilder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,19 +138,12 @@ class AdaptedDataTests {
     }
 
     private static ValidEvent event(String mediaType, byte[] data, JsonNode json) {
-        return new ValidEvent(
-                "1",
-                "urn:a",
-                "paid",
-                null,
-                null,
-                null,
-                mediaType,
-                Map.of(),
-                data,
-                json,
-                JsonValues.parse("1"),
-                false,
-                null);
+        return new EventBuilder()
+                .type("paid")
+                .datacontenttype(mediaType)
+                .data(data)
+                .json(json)
+                .schemaVersion(JsonValues.parse("1"))
+                .build();
     }
 }

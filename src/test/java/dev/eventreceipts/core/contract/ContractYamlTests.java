@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.eventreceipts.Project;
+import dev.eventreceipts.fixtures.Project;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

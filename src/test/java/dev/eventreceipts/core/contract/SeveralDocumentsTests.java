@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.eventreceipts.core.cloudevent.ValidEvent;
-import java.util.Map;
+import dev.eventreceipts.fixtures.EventBuilder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -120,19 +120,11 @@ class SeveralDocumentsTests {
     }
 
     private static ValidEvent event(String type, @Nullable String version, @Nullable String dataschema) {
-        return new ValidEvent(
-                "1",
-                "urn:a",
-                type,
-                null,
-                null,
-                dataschema,
-                null,
-                Map.of(),
-                null,
-                JsonValues.parse("{\"cents\":150,\"euros\":1.5}"),
-                version == null ? null : JsonValues.parse(version),
-                false,
-                null);
+        return new EventBuilder()
+                .type(type)
+                .dataschema(dataschema)
+                .json(JsonValues.parse("{\"cents\":150,\"euros\":1.5}"))
+                .schemaVersion(version == null ? null : JsonValues.parse(version))
+                .build();
     }
 }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.cloudevent.ViolationView;
+import dev.eventreceipts.fixtures.EventBuilder;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -301,19 +301,13 @@ class VerdictTests {
 
     private static ValidEvent event(@Nullable String version, @Nullable String dataschema, String data) {
 
-        return new ValidEvent(
-                "evt-1",
-                "urn:checkout:orders",
-                "paid",
-                null,
-                null,
-                dataschema,
-                null,
-                Map.of(),
-                null,
-                JsonValues.parse(data),
-                version == null ? null : JsonValues.parse(version),
-                false,
-                null);
+        return new EventBuilder()
+                .id("evt-1")
+                .source("urn:checkout:orders")
+                .type("paid")
+                .dataschema(dataschema)
+                .json(JsonValues.parse(data))
+                .schemaVersion(version == null ? null : JsonValues.parse(version))
+                .build();
     }
 }

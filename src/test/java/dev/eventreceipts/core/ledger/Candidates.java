@@ -1,6 +1,5 @@
 package dev.eventreceipts.core.ledger;
 
-import dev.eventreceipts.Receiver;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.cloudevent.Reason;
@@ -9,6 +8,8 @@ import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -88,19 +89,16 @@ final class Candidates {
 
     static ValidEvent event(String id, String data) {
         JsonNode json = JsonMapper.shared().readTree(data);
-        return new ValidEvent(
-                id,
-                Receiver.SOURCE,
-                Receiver.TYPE,
-                "order-1",
-                null,
-                null,
-                "application/json",
-                Map.of("traceid", 7),
-                data.getBytes(StandardCharsets.UTF_8),
-                json,
-                json.get("schemaVersion"),
-                false,
-                null);
+        return new EventBuilder()
+                .id(id)
+                .source(ReceiverClient.SOURCE)
+                .type(ReceiverClient.TYPE)
+                .subject("order-1")
+                .datacontenttype("application/json")
+                .extensions(Map.of("traceid", 7))
+                .data(data.getBytes(StandardCharsets.UTF_8))
+                .json(json)
+                .schemaVersion(json.get("schemaVersion"))
+                .build();
     }
 }

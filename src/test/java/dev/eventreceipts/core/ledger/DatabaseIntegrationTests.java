@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.Together;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.Together;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ class DatabaseIntegrationTests {
     private static String url;
     private static JdbcClient database;
     private static RunningReceiver running;
-    private static Receiver receiver;
+    private static ReceiverClient receiver;
 
     @BeforeAll
     static void start() throws IOException {
@@ -78,7 +78,8 @@ class DatabaseIntegrationTests {
 
     @Test
     void settingsOfTheConnectionPoolApplyToEveryConnection() {
-        assertThat(receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).status())
+        assertThat(receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
+                        .status())
                 .isEqualTo(201);
         assertThat(receiver.get("/receipts").at("/items/0/consumer")).isEqualTo("orders@1");
 
@@ -94,10 +95,10 @@ class DatabaseIntegrationTests {
 
     @Test
     void payloadOfThreeKilobytesStaysInItsRow() {
-        String incompressible = Stream.generate(Receiver::newId).limit(75).collect(Collectors.joining());
+        String incompressible = Stream.generate(ReceiverClient::newId).limit(75).collect(Collectors.joining());
         String data = "{\"schemaVersion\":1,\"status\":\"paid\",\"ids\":\"%s\"}".formatted(incompressible);
 
-        assertThat(receiver.binary(Receiver.newId(), data).status()).isEqualTo(201);
+        assertThat(receiver.binary(ReceiverClient.newId(), data).status()).isEqualTo(201);
 
         assertThat(database.sql(
                                 "select pg_relation_size(reltoastrelid) from pg_class where relname = 'event_receipts_event'")
@@ -131,14 +132,14 @@ class DatabaseIntegrationTests {
     @Test
     @Tag("slow")
     void readinessSaysSteadilyThatAReadOnlyDatabaseAcceptsNoWrites() {
-        receiver.binary(Receiver.newId(), Receiver.data(1, "paid"));
+        receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"));
         assertThat(receiver.get("/console").text()).contains("writes a row in");
         setReadOnly("on");
         try {
             await().until(() -> receiver.get(READINESS).status() == 503);
             await().during(Duration.ofSeconds(3))
                     .until(() -> receiver.get(READINESS).status() == 503);
-            assertThat(receiver.binary(Receiver.newId(), Receiver.data(1, "paid"))
+            assertThat(receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
                             .line())
                     .isEqualTo("503  ledger-unavailable");
             assertThat(receiver.get("/receipts").status()).isEqualTo(200);
@@ -182,7 +183,7 @@ class DatabaseIntegrationTests {
         try (RunningReceiver restricted = RunningReceiver.start(withoutUser, user, "--spring.flyway.user=postgres")) {
             assertThat(restricted
                             .client()
-                            .binary(Receiver.newId(), Receiver.data(1, "paid"))
+                            .binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
                             .status())
                     .isEqualTo(201);
         }
@@ -241,10 +242,14 @@ class DatabaseIntegrationTests {
             assertThat(output).contains(setting + "=true");
 
             try (RunningReceiver allowed = RunningReceiver.start(unsafe, "--" + setting + "=true")) {
-                String id = Receiver.newId();
-                assertThat(allowed.client().binary(id, Receiver.data(1, "paid")).status())
+                String id = ReceiverClient.newId();
+                assertThat(allowed.client()
+                                .binary(id, ReceiverClient.data(1, "paid"))
+                                .status())
                         .isEqualTo(201);
-                assertThat(allowed.client().binary(id, Receiver.data(1, "paid")).status())
+                assertThat(allowed.client()
+                                .binary(id, ReceiverClient.data(1, "paid"))
+                                .status())
                         .isEqualTo(200);
                 assertThat(allowed.client().get(READINESS).status()).isEqualTo(200);
                 assertThat(output).contains("a crash can lose events that were acknowledged");
@@ -254,7 +259,7 @@ class DatabaseIntegrationTests {
             try (RunningReceiver tested = RunningReceiver.start(
                     unsafe, context -> TestPropertySourceUtils.addInlinedPropertiesToEnvironment(context, "a=b"))) {
                 assertThat(tested.client()
-                                .binary(Receiver.newId(), Receiver.data(1, "paid"))
+                                .binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
                                 .status())
                         .isEqualTo(201);
             }
@@ -271,10 +276,10 @@ class DatabaseIntegrationTests {
 
     @Test
     void changedContractResolvesRejectionsButNoConflict() throws IOException {
-        String paid = Receiver.newId();
-        String rejected = Receiver.newId();
+        String paid = ReceiverClient.newId();
+        String rejected = ReceiverClient.newId();
         receiver.binary(paid, "{\"schemaVersion\":1,\"status\":\"paid\",\"note\":\"a\"}");
-        Response rejection = receiver.binary(rejected, Receiver.data(2, "paid"));
+        Response rejection = receiver.binary(rejected, ReceiverClient.data(2, "paid"));
         Response invalid = receiver.binary(rejected, "{");
         assertThat(rejection.line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
 
@@ -284,7 +289,8 @@ class DatabaseIntegrationTests {
                         + "  - { field: note, type: string, default: none }");
         ContractDirectory.reload(running.bean(ContractRegistry.class));
 
-        await().until(() -> receiver.binary(rejected, Receiver.data(2, "paid")).status() == 201);
+        await().until(() ->
+                receiver.binary(rejected, ReceiverClient.data(2, "paid")).status() == 201);
         assertThat(receiver.binary(paid, "{\"schemaVersion\":1,\"status\":\"paid\",\"note\":\"a\"}")
                         .line())
                 .isEqualTo("200 duplicate-or-replay-suppressed");

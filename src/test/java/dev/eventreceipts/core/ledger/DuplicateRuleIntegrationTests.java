@@ -2,11 +2,12 @@ package dev.eventreceipts.core.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -24,7 +25,7 @@ class DuplicateRuleIntegrationTests {
     private static final String DATABASE = PostgresServer.newDatabase();
     private static RunningReceiver running;
 
-    private final String id = Receiver.newId();
+    private final String id = ReceiverClient.newId();
 
     @BeforeAll
     static void start() {
@@ -80,14 +81,15 @@ class DuplicateRuleIntegrationTests {
                 DATABASE,
                 "--event-receipts.contracts=" + CONTRACTS.path(),
                 "--event-receipts.schema-version.pointer=/revision")) {
-            assertThat(other.client().binary(Receiver.newId(), data).status()).isEqualTo(422);
+            assertThat(other.client().binary(ReceiverClient.newId(), data).status())
+                    .isEqualTo(422);
             assertThat(other.client().binary(id, data).status()).isEqualTo(200);
         }
     }
 
-    private Receiver.Response send(String data, String dataschema) {
-        Map<String, String> headers = Receiver.headers(id);
-        headers.put("ce-dataschema", dataschema);
+    private ReceiverClient.Response send(String data, String dataschema) {
+        Map<String, String> headers =
+                EventBuilder.order().id(id).dataschema(dataschema).headers();
         return running.client().post("/events", headers, data.replace('\'', '"'));
     }
 

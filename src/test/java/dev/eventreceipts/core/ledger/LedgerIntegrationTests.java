@@ -13,11 +13,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.ReceiverBean;
-import dev.eventreceipts.Together;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.DeliveryState;
 import dev.eventreceipts.core.cloudevent.EventSummary;
@@ -32,6 +27,11 @@ import dev.eventreceipts.core.rejection.RejectionDetails;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.rejection.RejectionStore;
 import dev.eventreceipts.core.traffic.TrafficCounter;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverBean;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.Together;
 import dev.eventreceipts.operations.search.EventHistoryService;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
@@ -238,7 +238,7 @@ class LedgerIntegrationTests {
         @ReceiverBean
         JdbcClient jdbc;
 
-        final String id = Receiver.newId();
+        final String id = ReceiverClient.newId();
 
         @Test
         void firstDeliveryIsRecordedAndTheNextOnesAreDuplicates() {
@@ -356,7 +356,7 @@ class LedgerIntegrationTests {
             record(with(paid(id), accepted("a@1", "paid")));
             record(with(paid(id), accepted("b@1", "paid")));
 
-            assertThat(histories.find(Receiver.SOURCE, id).events()).hasSize(1);
+            assertThat(histories.find(ReceiverClient.SOURCE, id).events()).hasSize(1);
             assertThat(record(with(paid(id), rejecting("a@1"), rejecting("b@1")))
                             .state())
                     .isEqualTo(DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED);

@@ -2,12 +2,12 @@ package dev.eventreceipts.core.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -20,7 +20,7 @@ class VersionExtensionIntegrationTests {
     private static RunningReceiver before;
     private static RunningReceiver after;
 
-    private final String id = Receiver.newId();
+    private final String id = ReceiverClient.newId();
 
     @BeforeAll
     static void start() {
@@ -64,21 +64,21 @@ class VersionExtensionIntegrationTests {
         sendVersion2(before, "both");
         String rejection = after.client().items("/rejections", id).at("/0/id").asString();
 
-        after.client().post("/rejections/" + rejection + "/replay", Map.of("Content-Type", "application/json"), "{}");
+        after.client().postJson("/rejections/" + rejection + "/replay", "{}");
 
         assertThat(loadEventOf("first").schemaVersion()).isNull();
         assertThat(loadEventOf("second").schemaVersion()).isEqualTo("2");
     }
 
     private Response sendVersion2(RunningReceiver instance, String type) {
-        Map<String, String> headers = Receiver.headers(id);
+        Map<String, String> headers = ReceiverClient.headers(id);
         headers.putAll(Map.of("ce-type", type, "ce-dataversion", "2", "ce-dataschema", "urn:example:order"));
         return instance.client().post("/events", headers, "{}");
     }
 
     private RecordedEvent loadEventOf(String consumer) {
         return before.bean(ReceiptRepository.class)
-                .findById(Ids.receiptId(Receiver.SOURCE, id, consumer))
+                .findById(Ids.receiptId(ReceiverClient.SOURCE, id, consumer))
                 .orElseThrow()
                 .event();
     }

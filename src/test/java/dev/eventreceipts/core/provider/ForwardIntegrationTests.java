@@ -8,17 +8,18 @@ import static org.assertj.core.api.Assertions.fail;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.Headers;
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.Declaration;
 import dev.eventreceipts.core.revision.ForwardContractSource;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.operations.retention.ManualRetention;
 import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.outbox.Target;
@@ -54,7 +55,6 @@ class ForwardIntegrationTests {
     private static final String ADYEN_KEY = "ABCDEF0123456789";
     private static final String LINE = "--event-receipts.producers.line.secrets=" + SECRET;
     private static final String FORWARD_LINE = "--event-receipts.producers.line.forward-to=${service}";
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
     private static final ContractDirectory CONTRACTS = new ContractDirectory();
     private static final List<Request> REQUESTS = new CopyOnWriteArrayList<>();
 
@@ -62,9 +62,9 @@ class ForwardIntegrationTests {
     private static volatile String unavailablePath = "";
     private static WebServer service;
     private static RunningReceiver running;
-    private static Receiver ada;
+    private static ReceiverClient ada;
 
-    private final String id = Receiver.newId();
+    private final String id = ReceiverClient.newId();
 
     private record Request(String path, Headers headers, String body) {
 
@@ -103,7 +103,7 @@ class ForwardIntegrationTests {
         running = start(
                 PostgresServer.newDatabase(),
                 "--spring.config.additional-location=classpath:forward.yaml",
-                "--spring.main.sources=" + WebhookIntegrationTests.Accounts.class.getName(),
+                "--spring.main.sources=" + AbstractWebhookIntegrationTests.Accounts.class.getName(),
                 "--management.endpoints.web.exposure.include=health,env,configprops",
                 "--management.endpoint.env.show-values=always",
                 "--management.endpoint.configprops.show-values=always",
@@ -122,8 +122,8 @@ class ForwardIntegrationTests {
                 database, Stream.concat(common, Stream.of(settings)).toArray(String[]::new));
     }
 
-    private static Receiver operator(RunningReceiver receiver) {
-        return receiver.client().as("Basic " + Base64.getEncoder().encodeToString("ada:ada-password".getBytes(UTF_8)));
+    private static ReceiverClient operator(RunningReceiver receiver) {
+        return receiver.client().asOperator("ada");
     }
 
     @AfterAll
@@ -274,7 +274,7 @@ class ForwardIntegrationTests {
         assertThat(forwarded(1).get(0).path).isEqualTo("/stripe?mail=" + id + "%40example.com");
         assertThat(storedRequests()).singleElement().asString().doesNotContain("private");
 
-        Response erasure = ada.post("/erasures", JSON, "{\"text\":\"" + id + "@example.com\",\"reason\":\"asked\"}");
+        Response erasure = ada.postJson("/erasures", "{\"text\":\"" + id + "@example.com\",\"reason\":\"asked\"}");
 
         await().until(() -> ada.get(erasure.headers().get("Location")).state().equals("finished"));
         assertThat(storedRequests()).containsOnlyNulls();
@@ -284,7 +284,7 @@ class ForwardIntegrationTests {
     void unavailableTenantDoesNotOpenTheCircuitBreakerOfOthers() {
         unavailablePath = "/accounts/busy";
         for (int i = 0; i < 6; i++) {
-            sendStripeEvent("accounts/busy", "secret-of-busy", Receiver.newId());
+            sendStripeEvent("accounts/busy", "secret-of-busy", ReceiverClient.newId());
         }
         String failures =
                 "select count(*) from event_receipts_outbox where target = 'forward-accounts' and failed_at is not null";
@@ -311,7 +311,7 @@ class ForwardIntegrationTests {
         CONTRACTS.write(
                 "slack", "{ id: forward-slack, from: [slack], types: ['*'], reads: [], deliver-to: forward-slack }");
         running.bean(ContractRegistry.class).reload();
-        await().until(() -> ada.post(rejection + "/replay", JSON, "{}").status() < 300);
+        await().until(() -> ada.postJson(rejection + "/replay", "{}").status() < 300);
 
         Request request = forwarded(1).get(0);
         assertThat(request.body).isEqualTo(form);
@@ -324,7 +324,7 @@ class ForwardIntegrationTests {
         send(running, "github", "github", SECRET, Map.of("X-GitHub-Event", "push", "X-GitHub-Delivery", id), "{}");
         String conflict = sendIssue(running, SECRET, "{\"action\":\"opened\",\"number\":1}")
                 .at("/rejection");
-        String ownId = ada.post(conflict + "/record-as-new", JSON, "{\"reason\":\"another event\"}")
+        String ownId = ada.postJson(conflict + "/record-as-new", "{\"reason\":\"another event\"}")
                 .at("/event/id");
         CONTRACTS.write("third", "{ id: third, from: [github], types: [com.github.issues.*], reads: [] }");
         ContractDirectory.reload(running.bean(ContractRegistry.class));
@@ -332,7 +332,7 @@ class ForwardIntegrationTests {
             for (String consumer : List.of("second", "third")) {
                 String request = "{\"events\":{\"consumer\":\"%s\"},\"reason\":\"again\"}";
                 String replay =
-                        ada.post("/replays", JSON, request.formatted(consumer)).at("/href");
+                        ada.postJson("/replays", request.formatted(consumer)).at("/href");
                 await().until(() -> ada.get(replay).state().equals("finished"));
             }
 
@@ -374,7 +374,7 @@ class ForwardIntegrationTests {
         assertThat(request.isSigned("adyen", ADYEN_KEY)).isTrue();
     }
 
-    private static void awaitFailureWithoutRequest(Receiver operator, String target) {
+    private static void awaitFailureWithoutRequest(ReceiverClient operator, String target) {
         await().untilAsserted(() -> assertThat(operator.get("/messages?outcome=failed&target=" + target)
                         .text())
                 .contains("No request is stored for this event", "dismiss the message."));
@@ -495,12 +495,12 @@ class ForwardIntegrationTests {
         String body = "{ \"event_id\": \"" + id + "\", \"type\": \"filtered\" }";
         send(running, "square", "square", SECRET, Map.of("X-Tag", "original"), body);
         changeSquareContract("reads: [{ field: missing, type: string }]");
-        String replay = ada.post("/replays", JSON, """
+        String replay = ada.postJson("/replays", """
                 {"events": {"consumer": "forward-square"}, "reason": "wanted"}""").at("/href");
         await().until(() -> ada.get(replay).state().equals("finished"));
         changeSquareContract("reads: []");
 
-        ada.post(ada.get("/rejections?id=" + id).at("/items/0/href") + "/replay", JSON, "{}");
+        ada.postJson(ada.get("/rejections?id=" + id).at("/items/0/href") + "/replay", "{}");
 
         Request request = forwarded(1).get(0);
         assertThat(request.body).isEqualTo(body);
@@ -552,7 +552,7 @@ class ForwardIntegrationTests {
         sendIssue(running, SECRET, "{\"action\":\"opened\"}"); // The second consumer rejects it.
         forwarded(1);
 
-        Response erasure = ada.post("/erasures", JSON, "{\"text\":\"hook-of-" + id + "\",\"reason\":\"asked\"}");
+        Response erasure = ada.postJson("/erasures", "{\"text\":\"hook-of-" + id + "\",\"reason\":\"asked\"}");
 
         await().until(() -> ada.get(erasure.headers().get("Location")).state().equals("finished"));
         assertThat(storedRequests()).containsOnlyNulls();
@@ -583,7 +583,7 @@ class ForwardIntegrationTests {
         String signature = "sha1=0123456789012345678901234567890123456789";
         var headers = Map.of("X-GitHub-Event", "star", "X-GitHub-Delivery", id, "X-Hub-Signature", signature);
         send(running, "github", "github", SECRET, headers, "{\"action\":\"created\"}");
-        try (WebClient browser = new WebClient()) {
+        try (WebClient browser = Browsers.withoutScripts()) {
             HtmlPage page = signIn(browser, "bob", "/console/events?q=" + id)
                     .getAnchorByText(id)
                     .click();
@@ -596,8 +596,6 @@ class ForwardIntegrationTests {
     }
 
     private static HtmlPage signIn(WebClient browser, String name, String path) throws IOException {
-        browser.getOptions().setJavaScriptEnabled(false);
-        browser.getOptions().setCssEnabled(false);
         HtmlPage login = browser.getPage("http://127.0.0.1:" + running.port() + path);
         login.<HtmlInput>getElementByName("username").setValue(name);
         login.<HtmlInput>getElementByName("password").setValue(name + "-password");
@@ -628,7 +626,7 @@ class ForwardIntegrationTests {
                 sendIssue(old, SECRET, "{}");
                 assertThat(forwarded(1).get(0).headers).containsKey("X-github-hook-id");
 
-                operator(newer).post(earlier + "/replay", JSON, "{}");
+                operator(newer).postJson(earlier + "/replay", "{}");
                 awaitFailureWithoutRequest(operator(newer), "forward-github");
 
                 String batch = "{\"events\": [{\"text\": \"" + id + "\"}, {}]}";
@@ -667,7 +665,7 @@ class ForwardIntegrationTests {
                 "--event-receipts.producers.github.forward-to=${service}")) {
             assertThat(after.bean(ContractRegistry.class).isSample()).isFalse();
             sendIssue(after, SECRET, "{ \"action\": \"opened\" }");
-            Response replay = operator(after).post("/replays", JSON, """
+            Response replay = operator(after).postJson("/replays", """
                     {"events": {"consumer": "forward-github"}, "reason": "new service"}""");
 
             assertThat(replay.status()).as(replay.text()).isEqualTo(202);

@@ -3,10 +3,10 @@ package dev.eventreceipts.core.provider;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.Project;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.provider.ProviderFile.Example;
+import dev.eventreceipts.fixtures.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;

@@ -5,13 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.EventOrder;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.provider.ProviderFile.Request;
-import java.time.Duration;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.springframework.http.HttpHeaders;
 
 /** Sends the cases of each {@link ProviderFile} to a listener that wants only the latest event of each subject. */
 class ProviderCasesIntegrationTests {
@@ -31,7 +29,7 @@ class ProviderCasesIntegrationTests {
     private static final Map<String, SigningKey> KEYS = new HashMap<>();
 
     private static RunningReceiver running;
-    private static Receiver operator;
+    private static ReceiverClient operator;
 
     static class Latest {
         @WebhookListener(id = "latest", type = "*", versions = "*", key = "subject", order = EventOrder.LATEST)
@@ -56,7 +54,7 @@ class ProviderCasesIntegrationTests {
                 PostgresServer.newDatabase(),
                 beans -> beans.registerBean(Latest.class),
                 settings.toArray(String[]::new));
-        operator = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", UTF_8));
+        operator = running.client().asOperator("ada");
     }
 
     @AfterAll
@@ -102,7 +100,7 @@ class ProviderCasesIntegrationTests {
         String search = "/receipts?source=urn:webhook:%s&id=%s"
                 .formatted(
                         provider,
-                        Receiver.encode(
+                        ReceiverClient.encode(
                                 String.valueOf(definition.attributes("", event).get("id"))));
         Response before = operator.get(search);
 
@@ -112,8 +110,8 @@ class ProviderCasesIntegrationTests {
         assertThat(response.status()).as(response.text()).isEqualTo(200);
         String href = operator.get(search).at("/items/0/href");
         assertThat(href).as(response.text()).isNotEmpty();
-        Response receipt = await().atMost(Duration.ofSeconds(30))
-                .until(() -> operator.get(href), found -> !found.at("/outcome").equals("pending"));
+        Response receipt = await().until(
+                        () -> operator.get(href), found -> !found.at("/outcome").equals("pending"));
         Map<String, String> actual = new HashMap<>(Map.of("outcome", receipt.at("/outcome")));
         if (!before.at("/items/0/href").isEmpty()) {
             actual.put(

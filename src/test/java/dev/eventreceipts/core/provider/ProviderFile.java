@@ -2,7 +2,7 @@ package dev.eventreceipts.core.provider;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.eventreceipts.Project;
+import dev.eventreceipts.fixtures.Project;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

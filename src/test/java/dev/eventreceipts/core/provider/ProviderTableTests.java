@@ -3,7 +3,7 @@ package dev.eventreceipts.core.provider;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.Project;
+import dev.eventreceipts.fixtures.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Comparator;

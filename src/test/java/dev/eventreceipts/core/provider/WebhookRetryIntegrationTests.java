@@ -4,18 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.ledger.LedgerRetention;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.support.database.Database;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,14 +41,13 @@ class WebhookRetryIntegrationTests {
     private static final String DUPLICATE = "200 duplicate-or-replay-suppressed";
     private static final String CONFLICT = "200 rejected identity-conflict";
     private static final String SECRET = "ABCDEF0123456789";
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
     private static final String REASON = "{\"reason\":\"another payment\"}";
     private static final ContractDirectory CONTRACTS = new ContractDirectory();
 
     private static RunningReceiver running;
-    private static Receiver ada;
+    private static ReceiverClient ada;
 
-    private final String id = Receiver.newId();
+    private final String id = ReceiverClient.newId();
 
     /** A provider's request, which is signed when it is sent. */
     private record Request(String provider, Map<String, String> headers, String body) {
@@ -83,7 +82,7 @@ class WebhookRetryIntegrationTests {
             settings.add("--event-receipts.producers.%s.secrets=%s".formatted(provider, SECRET));
         }
         running = RunningReceiver.start(PostgresServer.newDatabase(), settings.toArray(String[]::new));
-        ada = running.client().as("Basic " + Base64.getEncoder().encodeToString("ada:ada-password".getBytes(UTF_8)));
+        ada = running.client().asOperator("ada");
     }
 
     @AfterAll
@@ -130,7 +129,7 @@ class WebhookRetryIntegrationTests {
 
     private static void erase(String provider, String id) {
         String scope = "{\"source\":\"urn:webhook:%s\",\"id\":\"%s\",\"reason\":\"asked\"}".formatted(provider, id);
-        String erasure = ada.post("/erasures", JSON, scope).at("/href");
+        String erasure = ada.postJson("/erasures", scope).at("/href");
         await().until(() -> ada.get(erasure).at("/state").equals("finished"));
     }
 
@@ -150,9 +149,7 @@ class WebhookRetryIntegrationTests {
         var headers = Map.of("X-Shopify-Webhook-Id", id, "X-Shopify-Topic", "paid", "X-Shopify-Test", isTest);
         String receipt = new Request("shopify", headers, "{}").send().at("/receipts/0/href");
 
-        try (WebClient browser = new WebClient()) {
-            browser.getOptions().setJavaScriptEnabled(false);
-            browser.getOptions().setCssEnabled(false);
+        try (WebClient browser = Browsers.withoutScripts()) {
             HtmlPage login = browser.getPage("http://127.0.0.1:" + running.port() + "/console" + receipt);
             login.<HtmlInput>getElementByName("username").setValue("ada");
             login.<HtmlInput>getElementByName("password").setValue("ada-password");
@@ -220,8 +217,7 @@ class WebhookRetryIntegrationTests {
         ada.post(rejection + "/replay", Map.of(), "");
 
         assertThat(ada.get(rejection).at("/resolution")).isEqualTo("open");
-        assertThat(ada.post(rejection + "/record-as-new", JSON, REASON).status())
-                .isEqualTo(400);
+        assertThat(ada.postJson(rejection + "/record-as-new", REASON).status()).isEqualTo(400);
     }
 
     @Test
@@ -231,7 +227,7 @@ class WebhookRetryIntegrationTests {
         assertThat(stripe(200, 1).send().at("/rejection")).isEqualTo(conflict);
         assertThat(ada.get(conflict).at("/count")).isEqualTo("2");
 
-        Response recorded = ada.post(conflict + "/record-as-new", JSON, REASON);
+        Response recorded = ada.postJson(conflict + "/record-as-new", REASON);
 
         assertThat(recorded.line()).isEqualTo("201 effect-recorded");
         assertThat(recorded.at("/event/id")).matches(id + "~\\p{XDigit}{16}");
@@ -239,8 +235,8 @@ class WebhookRetryIntegrationTests {
                 .isEqualTo("away");
         assertThat(ada.get(conflict).at("/resolution")).isEqualTo("resolved");
         String retry = stripe(200, 0).send().at("/rejection");
-        assertThat(ada.post(retry + "/record-as-new", JSON, REASON).line()).isEqualTo(DUPLICATE);
-        assertThat(ada.post(conflict + "/record-as-new", JSON, REASON).status()).isEqualTo(409);
+        assertThat(ada.postJson(retry + "/record-as-new", REASON).line()).isEqualTo(DUPLICATE);
+        assertThat(ada.postJson(conflict + "/record-as-new", REASON).status()).isEqualTo(409);
 
         erase("stripe", recorded.at("/event/id"));
         assertThat(ada.get(conflict).status()).isEqualTo(404);
@@ -256,7 +252,7 @@ class WebhookRetryIntegrationTests {
             Map.of("all", "/record-as-new", "other", "/dismiss").forEach((consumer, action) -> {
                 String conflict = ada.get("/rejections?id=" + id + "&consumer=" + consumer)
                         .at("/items/0/href");
-                assertThat(ada.post(conflict + action, JSON, REASON).status()).isLessThan(300);
+                assertThat(ada.postJson(conflict + action, REASON).status()).isLessThan(300);
             });
 
             assertThat(countReplayForOther(start)).isEqualTo("0");
@@ -283,10 +279,7 @@ class WebhookRetryIntegrationTests {
     }
 
     private static String countReplayForOther(String from) {
-        return ada.post(
-                        "/replays/preview",
-                        JSON,
-                        "{\"events\":{\"consumer\":\"other\",\"from\":\"%s\"}}".formatted(from))
+        return ada.postJson("/replays/preview", "{\"events\":{\"consumer\":\"other\",\"from\":\"%s\"}}".formatted(from))
                 .at("/total");
     }
 
@@ -294,9 +287,7 @@ class WebhookRetryIntegrationTests {
     void consoleShowsWhatDiffersAndRecordsTheEvent() throws IOException {
         stripe(100, 2).send();
         String conflict = stripe(200, 1).send().at("/rejection");
-        try (WebClient browser = new WebClient()) {
-            browser.getOptions().setJavaScriptEnabled(false);
-            browser.getOptions().setCssEnabled(false);
+        try (WebClient browser = Browsers.withoutScripts()) {
             HtmlPage login = browser.getPage("http://localhost:" + running.port() + "/console" + conflict);
             login.<HtmlInput>getElementByName("username").setValue("ada");
             login.<HtmlInput>getElementByName("password").setValue("ada-password");

@@ -3,10 +3,10 @@ package dev.eventreceipts.core.revision;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ class ContractChangeIntegrationTests {
 
     private static Path file;
     private static RunningReceiver running;
-    private static Receiver receiver;
+    private static ReceiverClient receiver;
 
     @BeforeAll
     static void start() throws IOException {
@@ -69,8 +69,8 @@ class ContractChangeIntegrationTests {
 
     @Test
     void changeTakesEffectWithin5Seconds(CapturedOutput output) throws IOException {
-        String id = Receiver.newId();
-        String event = Receiver.data(3, "paid");
+        String id = ReceiverClient.newId();
+        String event = ReceiverClient.data(3, "paid");
         assertThat(receiver.binary(id, event).reason()).isEqualTo("schema-version-not-accepted");
 
         Files.writeString(file, CONTRACT.replace("reads:", "  - { version: 3 }\nreads:"));
@@ -95,7 +95,8 @@ class ContractChangeIntegrationTests {
         assertThat(problem()).contains(message);
         assertThat(invalid()).isEqualTo("1.0");
         assertThat(output).containsOnlyOnce(message);
-        assertThat(receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).status())
+        assertThat(receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
+                        .status())
                 .isEqualTo(201);
         assertThat(receiver.get("/actuator/health/readiness").status()).isEqualTo(200);
 
@@ -135,13 +136,13 @@ class ContractChangeIntegrationTests {
     void eventKeepsTheNameThatWasSent() {
         Response response = deliver("\"2026-05-01\"", null);
 
-        assertThat(receiver.get("/event-history?source=" + Receiver.SOURCE + "&id=" + response.at("/event/id"))
+        assertThat(receiver.get("/event-history?source=" + ReceiverClient.SOURCE + "&id=" + response.at("/event/id"))
                         .at("/events/0/data/schemaVersion"))
                 .isEqualTo("2026-05-01");
     }
 
     private static Response deliver(@Nullable String schemaVersion, @Nullable String dataschema) {
-        Map<String, String> headers = Receiver.headers(Receiver.newId());
+        Map<String, String> headers = ReceiverClient.headers(ReceiverClient.newId());
         if (dataschema != null) {
             headers.put("ce-dataschema", dataschema);
         }

@@ -1,6 +1,6 @@
 package dev.eventreceipts.core.revision;
 
-import dev.eventreceipts.Project;
+import dev.eventreceipts.fixtures.Project;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -3,12 +3,14 @@ package dev.eventreceipts.core.revision;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,8 +36,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** Instances with different files share one PostgreSQL. Each test has a consumer of its own, named as its type. */
 class SharedContractsIntegrationTests {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
     private static Node one;
     private static Node two;
 
@@ -44,7 +44,7 @@ class SharedContractsIntegrationTests {
 
         final ContractDirectory files = new ContractDirectory();
         final RunningReceiver running;
-        final Receiver client;
+        final ReceiverClient client;
 
         /** @param contract the text of its first file */
         Node(String database, String contract, String... settings) {
@@ -66,9 +66,8 @@ class SharedContractsIntegrationTests {
         }
 
         Response deliver(String type, int version) {
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
-            headers.put("ce-type", type);
-            return client.post("/events", headers, Receiver.data(version, "paid"));
+            Map<String, String> headers = EventBuilder.order().type(type).headers();
+            return client.post("/events", headers, ReceiverClient.data(version, "paid"));
         }
 
         /** Oldest first. */
@@ -139,27 +138,25 @@ class SharedContractsIntegrationTests {
                         contract("other", 1),
                         "--event-receipts.targets.billing.url=" + billing.url(),
                         "--event-receipts.targets.billing.idempotent=true")) {
-            Map<String, String> json = Map.of("Content-Type", "application/json");
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
-            headers.putAll(Map.of("ce-type", "books", "ce-dataschema", "urn:euros"));
-            Receiver client = withFile.client;
+            Map<String, String> headers =
+                    EventBuilder.order().type("books").dataschema("urn:euros").headers();
+            ReceiverClient client = withFile.client;
             String rejection =
                     client.post("/events", headers, "{\"amount\":13}").at("/rejection");
 
             withFile.declare("first", cents + "---\n" + euros);
-            String message = "/messages/"
-                    + client.post(rejection + "/replay", json, "{}").at("/receipts/0/id");
-            await().atMost(TIMEOUT)
-                    .until(() -> client.get(message).at("/outcome").equals("delivered"));
+            String message =
+                    "/messages/" + client.postJson(rejection + "/replay", "{}").at("/receipts/0/id");
+            await().until(() -> client.get(message).at("/outcome").equals("delivered"));
             assertThat(withTarget.client.get("/consumers/books").at("/parts/1/accepts/0/adapt/0/multiply"))
                     .isEqualTo("100");
 
             withFile.declare("first", cents);
-            assertThat(client.post(message + "/resend", json, "{\"reason\":\"lost\",\"processAgain\":true}")
+            assertThat(client.postJson(message + "/resend", "{\"reason\":\"lost\",\"processAgain\":true}")
                             .status())
                     .isEqualTo(200);
 
-            await().atMost(TIMEOUT).until(() -> bodies.size() == 2);
+            await().until(() -> bodies.size() == 2);
             assertThat(bodies).containsOnly("{\"amount\":1300}");
         }
     }
@@ -170,8 +167,10 @@ class SharedContractsIntegrationTests {
         one.declare("unchecked", contract("unchecked", 1));
 
         for (String dataschema : List.of("urn:cents", "urn:euros")) {
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
-            headers.putAll(Map.of("ce-type", "unchecked", "ce-dataschema", dataschema));
+            Map<String, String> headers = EventBuilder.order()
+                    .type("unchecked")
+                    .dataschema(dataschema)
+                    .headers();
             assertThat(one.client.post("/events", headers, "{}").status()).isEqualTo(201);
         }
 
@@ -186,7 +185,7 @@ class SharedContractsIntegrationTests {
         String early = contract("early", 1) + "deliver-to: billing";
         try (Node old = new Node(database, early);
                 WebServer billing = new WebServer(WebServer.answer(204));
-                WebClient browser = new WebClient()) {
+                WebClient browser = Browsers.withoutScripts()) {
             old.declare("other", contract("other", 1));
             assertThat(old.deliver("other", 1).status()).isEqualTo(201);
             String message = "/messages/" + old.deliver("early", 1).at("/receipts/0/id");
@@ -202,8 +201,7 @@ class SharedContractsIntegrationTests {
                     early,
                     "--event-receipts.targets.billing.url=" + billing.url(),
                     "--event-receipts.targets.billing.idempotent=true")) {
-                await().atMost(TIMEOUT)
-                        .until(() -> old.client.get(message).at("/outcome").equals("delivered"));
+                await().until(() -> old.client.get(message).at("/outcome").equals("delivered"));
                 assertThat(old.client.get("/target-failures").body().path("items"))
                         .isEmpty();
                 assertThat(read(browser, next, "/console/instances"))
@@ -216,8 +214,6 @@ class SharedContractsIntegrationTests {
     }
 
     private static String read(WebClient browser, Node node, String path) throws IOException {
-        browser.getOptions().setJavaScriptEnabled(false);
-        browser.getOptions().setCssEnabled(false);
         return browser.<HtmlPage>getPage("http://127.0.0.1:" + node.running.port() + path)
                 .asNormalizedText();
     }
@@ -230,8 +226,7 @@ class SharedContractsIntegrationTests {
             Node second = round == 1 ? one : two;
             var declared = CompletableFuture.runAsync(() -> one.declare(id, contract(id, 1)));
 
-            await().atMost(TIMEOUT)
-                    .pollInterval(Duration.ofMillis(5))
+            await().pollInterval(Duration.ofMillis(5))
                     .until(() -> first.deliver(id, 1).status() == 201);
 
             assertThat(second.deliver(id, 1).status()).isEqualTo(201);
@@ -251,8 +246,7 @@ class SharedContractsIntegrationTests {
 
         Files.writeString(schemas.resolve("status.yaml"), "{ $id: 'urn:status', enum: [sent, paid] }");
         ContractDirectory.reload(one.running.bean(ContractRegistry.class));
-        Response replayed = two.client.post(
-                rejected.at("/rejection") + "/replay", Map.of("Content-Type", "application/json"), "{}");
+        Response replayed = two.client.postJson(rejected.at("/rejection") + "/replay", "{}");
 
         assertThat(replayed.at("/state")).isEqualTo("effect-recorded");
         assertThat(two.client.get("/consumers/linked/revisions").body().path("items"))
@@ -304,7 +298,7 @@ class SharedContractsIntegrationTests {
         assertThat(two.deliver("old", 1).status()).isEqualTo(201);
         assertThat(two.client.get("/console/consumer?id=old").text()).contains("No running instance has declared");
 
-        await().atMost(TIMEOUT).until(() -> two.client.get("/consumers/old").status() == 404);
+        await().until(() -> two.client.get("/consumers/old").status() == 404);
         assertThat(one.deliver("old", 1).reason()).isEqualTo("type-not-in-contract");
         assertThat(one.audit("old")).containsExactly("declare-contract", "end-consumer");
         assertThat(two.client.get("/console/consumer?id=old").text()).contains("This consumer has ended");
@@ -316,22 +310,15 @@ class SharedContractsIntegrationTests {
         two.deliver("changed", 2);
 
         one.files.write("changed", contract("changed", 2));
-        Response replay = one.client.post(
-                "/replays",
-                Map.of("Content-Type", "application/json"),
-                "{\"rejections\": {\"consumer\": \"changed\"}}");
-        await().atMost(TIMEOUT)
-                .until(() -> one.client
-                        .get(replay.at("/href"))
-                        .at("/results/effect-recorded")
-                        .equals("1"));
+        Response replay = one.client.postJson("/replays", "{\"rejections\": {\"consumer\": \"changed\"}}");
+        await().until(() -> one.client
+                .get(replay.at("/href"))
+                .at("/results/effect-recorded")
+                .equals("1"));
 
         String rejection = two.deliver("changed", 3).at("/rejection");
         one.files.write("changed", contract("changed", 3));
-        assertThat(one.client
-                        .post(rejection + "/replay", Map.of("Content-Type", "application/json"), "{}")
-                        .status())
-                .isEqualTo(201);
+        assertThat(one.client.postJson(rejection + "/replay", "{}").status()).isEqualTo(201);
     }
 
     @Test
@@ -352,9 +339,7 @@ class SharedContractsIntegrationTests {
     void consumersPageShowsTheRevisions() throws IOException {
         one.declare("shown", contract("shown", 1));
         one.declare("shown", contract("shown", 2));
-        try (WebClient browser = new WebClient()) {
-            browser.getOptions().setJavaScriptEnabled(false);
-            browser.getOptions().setCssEnabled(false);
+        try (WebClient browser = Browsers.withoutScripts()) {
             HtmlPage page = browser.getPage("http://127.0.0.1:" + two.running.port() + "/console/consumer?id=shown");
 
             assertThat(page.<DomNode>querySelector("#revisions ol").asNormalizedText())
@@ -370,7 +355,7 @@ class SharedContractsIntegrationTests {
                 values ('future', 1, now(), '{ id: future, types: [future], unheard-of: 1 }', 'hash', 'future.yaml',
                     'added', false, now() + interval '1 day')""");
 
-        await().atMost(TIMEOUT).until(() -> two.deliver("future", 1).reason().equals("schema-version-not-accepted"));
+        await().until(() -> two.deliver("future", 1).reason().equals("schema-version-not-accepted"));
     }
 
     @Test
@@ -383,7 +368,7 @@ class SharedContractsIntegrationTests {
             assertThat(old.deliver("orders", 2).status()).isEqualTo(201);
 
             next.close();
-            await().atMost(TIMEOUT).until(() -> old.deliver("orders", 1).status() == 201);
+            await().until(() -> old.deliver("orders", 1).status() == 201);
         }
     }
 
@@ -414,7 +399,7 @@ class SharedContractsIntegrationTests {
             old.fallSilent();
             next.fallSilent();
             InstanceTable instances = old.running.bean(InstanceTable.class);
-            await().atMost(TIMEOUT).until(() -> instances.list().isEmpty());
+            await().until(() -> instances.list().isEmpty());
 
             old.running.bean(ContractRegistry.class).reload();
 

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.Headers;
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.sdk.common.CompletableResultCode;
@@ -21,7 +21,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -47,7 +46,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 class TraceIntegrationTests {
 
     private static final String PRODUCERS_SPAN = "00f067aa0ba902b7";
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
     private static final List<SpanData> SPANS = new CopyOnWriteArrayList<>();
 
@@ -94,7 +92,7 @@ class TraceIntegrationTests {
         private WebServer target;
         private RunningReceiver running;
         private Path contracts;
-        Receiver receiver;
+        ReceiverClient receiver;
 
         abstract RunningReceiver start(List<String> settings) throws IOException;
 
@@ -108,7 +106,7 @@ class TraceIntegrationTests {
                         .handle(exchange);
             });
             contracts = directory;
-            Files.writeString(contracts.resolve("billing.yaml"), contract("billing", Receiver.TYPE));
+            Files.writeString(contracts.resolve("billing.yaml"), contract("billing", ReceiverClient.TYPE));
             running = start(new ArrayList<>(List.of(
                     "--event-receipts.contracts=" + contracts,
                     "--event-receipts.targets.billing.url=" + target.url(),
@@ -133,17 +131,17 @@ class TraceIntegrationTests {
         }
 
         /** @param more names and values of headers */
-        Receiver.Response deliver(String id, String... more) {
-            Map<String, String> headers = Receiver.headers(id);
+        ReceiverClient.Response deliver(String id, String... more) {
+            Map<String, String> headers = ReceiverClient.headers(id);
             for (int i = 0; i < more.length; i += 2) {
                 headers.put(more[i], more[i + 1]);
             }
-            return receiver.post("/events", headers, Receiver.data(1, "paid"));
+            return receiver.post("/events", headers, ReceiverClient.data(1, "paid"));
         }
 
         @Test
         void targetGetsTheTraceAndItsStateButNoBaggage() {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String trace = newTrace();
             deliver(id, "traceparent", parent(trace), "tracestate", "shop=7", "baggage", "user=ann");
 
@@ -155,12 +153,12 @@ class TraceIntegrationTests {
 
         @Test
         void eventsOfABatchFollowTheirExtensionOrElseTheHeader() {
-            String own = Receiver.newId();
-            String other = Receiver.newId();
+            String own = ReceiverClient.newId();
+            String other = ReceiverClient.newId();
             String producers = newTrace();
             String brokers = newTrace();
             String event = """
-                    {"specversion":"1.0","source":"%s","type":"%s","subject":"order-104","data":%s,""".formatted(Receiver.SOURCE, Receiver.TYPE, Receiver.data(1, "paid"));
+                    {"specversion":"1.0","source":"%s","type":"%s","subject":"order-104","data":%s,""".formatted(ReceiverClient.SOURCE, ReceiverClient.TYPE, ReceiverClient.data(1, "paid"));
             receiver.post(
                     "/events",
                     Map.of("Content-Type", "application/cloudevents-batch+json", "traceparent", parent(brokers)),
@@ -175,13 +173,13 @@ class TraceIntegrationTests {
 
         @Test
         void replayOfRecordedEventsContinuesTheirTraces() throws IOException {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String trace = newTrace();
             addConsumer("first", "order.sent");
             deliver(id, "traceparent", parent(trace), "ce-type", "order.sent");
             addConsumer("second", "order.sent");
 
-            receiver.post("/replays", JSON, """
+            receiver.postJson("/replays", """
                     {"events": {"consumer": "second"}, "operator": "ann"}""");
 
             assertThat(awaitRequests(id, 2))
@@ -190,7 +188,7 @@ class TraceIntegrationTests {
 
         @Test
         void invalidDeliveryInAnotherTraceIsTheSameRejection() {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             deliver(id, "ce-time", "never", "traceparent", parent(newTrace()));
             deliver(id, "ce-time", "never", "traceparent", parent(newTrace()));
 
@@ -199,12 +197,12 @@ class TraceIntegrationTests {
 
         @Test
         void listenerHasEventConsumerAndTraceInItsLoggingContext() {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String trace = newTrace();
             deliver(id, "ce-type", "order.packed", "traceparent", parent(trace));
 
             assertThat(awaitCall(id))
-                    .containsEntry("eventSource", Receiver.SOURCE)
+                    .containsEntry("eventSource", ReceiverClient.SOURCE)
                     .containsEntry("consumer", "stock")
                     .containsEntry("traceId", trace);
         }
@@ -221,7 +219,7 @@ class TraceIntegrationTests {
 
         @Test
         void producersTraceparentIsPassedOnUnchangedAndAFailedAttemptIsLoggedWithIt(CapturedOutput output) {
-            String id = "retry-" + Receiver.newId();
+            String id = "retry-" + ReceiverClient.newId();
             String trace = newTrace();
             deliver(id, "traceparent", parent(trace));
 
@@ -237,7 +235,7 @@ class TraceIntegrationTests {
         @ParameterizedTest
         @ValueSource(strings = {"", "00-x-y-z", "00-00000000000000000000000000000000-00f067aa0ba902b7-01"})
         void invalidTraceparentIsIgnored(String traceparent) {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
 
             assertThat(deliver(id, "traceparent", traceparent).status()).isEqualTo(201);
             assertThat(awaitRequests(id, 1).get(0).getFirst("traceparent")).isNull();
@@ -271,7 +269,7 @@ class TraceIntegrationTests {
 
         @Test
         void oneTraceLeadsFromProducerToTargetOverAReplayAndARetry() throws IOException {
-            String id = "retry-" + Receiver.newId();
+            String id = "retry-" + ReceiverClient.newId();
             String trace = newTrace();
             var response = deliver(id, "traceparent", parent(trace), "ce-type", "order.paid");
             assertThat(response.status()).isEqualTo(422);
@@ -279,7 +277,7 @@ class TraceIntegrationTests {
 
             String rejection =
                     receiver.items("/rejections", id).get(0).path("id").asString();
-            receiver.post("/rejections/" + rejection + "/replay", JSON, "{}");
+            receiver.postJson("/rejections/" + rejection + "/replay", "{}");
 
             List<Headers> requests = awaitRequests(id, 2);
             List<SpanData> spans = awaitSpans(trace, 6);
@@ -300,21 +298,20 @@ class TraceIntegrationTests {
         /** Prometheus 2.42 drops a scrape that has an exemplar on any other series. */
         @Test
         void onlyBucketsAndCountersHaveExemplars() {
-            deliver(Receiver.newId());
+            deliver(ReceiverClient.newId());
             var scrape = receiver.request("/actuator/prometheus")
                     .header("Accept", "application/openmetrics-text;version=1.0.0")
                     .build();
 
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(receiver.send(scrape).text().lines())
-                            .filteredOn(line -> line.contains("trace_id="))
-                            .anyMatch(line -> line.startsWith("event_receipts_outbox_attempts_seconds_bucket"))
-                            .allMatch(line -> line.matches("\\w+_(bucket|total)\\b.*")));
+            await().untilAsserted(() -> assertThat(receiver.send(scrape).text().lines())
+                    .filteredOn(line -> line.contains("trace_id="))
+                    .anyMatch(line -> line.startsWith("event_receipts_outbox_attempts_seconds_bucket"))
+                    .allMatch(line -> line.matches("\\w+_(bucket|total)\\b.*")));
         }
 
         @Test
         void listenerRunsInTheSpanOfItsAttempt() {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String trace = newTrace();
             deliver(id, "ce-type", "order.packed", "ce-traceparent", parent(trace));
 
@@ -326,7 +323,7 @@ class TraceIntegrationTests {
         void eventWithoutATraceBeginsOneAndPollingMakesNoSpans() {
             receiver.get("/actuator/health/readiness");
             receiver.get("/actuator/prometheus");
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             deliver(id);
 
             awaitSpans(awaitRequests(id, 1).get(0).getFirst("traceparent").split("-")[1], 4);
@@ -345,8 +342,7 @@ class TraceIntegrationTests {
     }
 
     private static List<Headers> awaitRequests(String id, int count) {
-        return await().atMost(Duration.ofSeconds(30))
-                .until(() -> REQUESTS.getOrDefault(id, List.of()), requests -> requests.size() == count);
+        return await().until(() -> REQUESTS.getOrDefault(id, List.of()), requests -> requests.size() == count);
     }
 
     private static Map<String, String> awaitCall(String id) {

@@ -3,14 +3,13 @@ package dev.eventreceipts.core.traffic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.ReceiverBean;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverBean;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -64,18 +63,19 @@ class TrafficIntegrationTests {
         @ReceiverBean
         private JdbcTemplate jdbc;
 
-        private final String source = "urn:checkout:" + Receiver.newId();
+        private final String source = "urn:checkout:" + ReceiverClient.newId();
         private final Traffic.Filter ofThisTest = new Traffic.Filter(null, null, source, null, null, null, null);
 
         /** @param members of the n-th event's data, beside those that the contract reads */
         private void deliver(int events, IntFunction<String> sources, IntFunction<String> members) {
             for (int start = 0; start < events; start += 100) {
                 String batch = IntStream.range(start, Math.min(events, start + 100))
-                        .mapToObj(n -> """
+                        .mapToObj(
+                                n -> """
                                 {"specversion":"1.0","id":"%s-%d","source":"%s","type":"%s","subject":"same",
-                                "data":{"schemaVersion":1,"orderId":"o","status":"paid",%s}}""".formatted(source, n, sources.apply(n), Receiver.TYPE, members.apply(n)))
+                                "data":{"schemaVersion":1,"orderId":"o","status":"paid",%s}}""".formatted(source, n, sources.apply(n), ReceiverClient.TYPE, members.apply(n)))
                         .collect(Collectors.joining(",", "[", "]"));
-                assertThat(new Receiver(port)
+                assertThat(new ReceiverClient(port)
                                 .post("/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch)
                                 .status())
                         .isEqualTo(200);
@@ -100,7 +100,7 @@ class TrafficIntegrationTests {
         }
 
         private Response check(String field, String parameters) {
-            return new Receiver(port)
+            return new ReceiverClient(port)
                     .post(
                             "/contracts/check?source=" + source + parameters,
                             Map.of(),
@@ -174,7 +174,7 @@ class TrafficIntegrationTests {
         void exportMergesKindsInTheOrderOfTime() {
             deliver(750, n -> source, n -> "\"field%d\":%d".formatted(n % 3, n));
 
-            List<Integer> numbers = new Receiver(port)
+            List<Integer> numbers = new ReceiverClient(port)
                     .get("/events.jsonl?source=" + source)
                     .text()
                     .lines()
@@ -223,7 +223,7 @@ class TrafficIntegrationTests {
             deliver(3, n -> source, n -> "\"currency\":978");
             counter.flush();
             assertThat(check("currency").at("/newlyRejected/count")).isEqualTo("3");
-            assertThat(new Receiver(port)
+            assertThat(new ReceiverClient(port)
                             .get("/receipts?source=" + source)
                             .body()
                             .path("items"))
@@ -253,20 +253,19 @@ class TrafficIntegrationTests {
         void inventedSourcesAreCountedTogetherAndStillFound() {
             int events = KindsOfMonth.MAX_KINDS + 10;
             deliver(events, n -> source + ":" + n, n -> "\"a\":1");
-            Receiver receiver = new Receiver(port);
+            ReceiverClient receiver = new ReceiverClient(port);
 
             assertThat(jdbc.queryForObject("select count(*) from event_receipts_traffic", Integer.class))
                     .isEqualTo(KindsOfMonth.MAX_KINDS + 1);
             String contract = "{ id: new, types: ['*'], result-version: 1, accepts: [{ version: 1 }], reads: [] }";
             int recorded = jdbc.queryForObject(
                     "select count(*) from event_receipts_event where not data_removed", Integer.class);
-            await().atMost(Duration.ofMinutes(1))
-                    .untilAsserted(() -> assertThat(receiver.post("/contracts/check", Map.of(), contract)
-                                    .body()
-                                    .path("known")
-                                    .intValue())
-                            .as("known events, also of the kinds that are not tried")
-                            .isCloseTo(recorded, Percentage.withPercentage(1)));
+            await().untilAsserted(() -> assertThat(receiver.post("/contracts/check", Map.of(), contract)
+                            .body()
+                            .path("known")
+                            .intValue())
+                    .as("known events, also of the kinds that are not tried")
+                    .isCloseTo(recorded, Percentage.withPercentage(1)));
             assertThat(receiver.get("/receipts?id=" + source + "-" + (events - 1))
                             .body()
                             .path("items"))
@@ -282,7 +281,8 @@ class TrafficIntegrationTests {
                             .sum())
                     .as("the events of rare sources are still counted")
                     .isGreaterThanOrEqualTo(events);
-            assertThat(receiver.get("/console/types?type=" + Receiver.TYPE).text())
+            assertThat(receiver.get("/console/types?type=" + ReceiverClient.TYPE)
+                            .text())
                     .contains("(other sources)")
                     .doesNotContain("more events are not shown");
             List<String> listed = new ArrayList<>();

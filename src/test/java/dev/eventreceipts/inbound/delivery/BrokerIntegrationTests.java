@@ -4,17 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.core.cloudevent.OwnEvents;
 import dev.eventreceipts.core.traffic.ProducerActivity;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,7 +24,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.http.HttpHeaders;
 
 /** Deliveries from brokers, which cannot correct an event, and which never retry some errors. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -37,7 +35,7 @@ class BrokerIntegrationTests {
     private static final String TOO_LARGE = " ".repeat(70_000);
 
     private static RunningReceiver running;
-    private static Receiver ada;
+    private static ReceiverClient ada;
 
     @BeforeAll
     static void start(@TempDir Path contracts) throws IOException {
@@ -54,7 +52,7 @@ class BrokerIntegrationTests {
                 "--event-receipts.producers.alerts.webhook.type={/status}",
                 "--event-receipts.producers.dapr.token-header=dapr-api-token",
                 "--event-receipts.producers.dapr.acknowledge-rejected=true");
-        ada = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", UTF_8));
+        ada = running.client().asOperator("ada");
     }
 
     @AfterAll
@@ -155,42 +153,40 @@ class BrokerIntegrationTests {
 
     @Test
     void plainJsonAndAValidTokenAtTheWrongUrlAreToldTheRightOne() {
-        Map<String, String> json = Map.of("Content-Type", "application/json");
         String alert = "{\"status\":\"firing\"}";
-        Receiver shop = running.client().as("Bearer shop-token");
+        ReceiverClient shop = running.client().as("Bearer shop-token");
 
-        assertThat(shop.post("/events", json, alert).at("/detail")).contains("Send plain JSON to /webhooks/<producer>");
+        assertThat(shop.postJson("/events", alert).at("/detail")).contains("Send plain JSON to /webhooks/<producer>");
         assertThat(running.client()
                         .as("Bearer alerts-token")
-                        .post("/events", json, alert)
+                        .postJson("/events", alert)
                         .at("/detail"))
                 .isEqualTo("This is the token of alerts, which must send to /webhooks/alerts.");
         assertThat(running.client()
                         .as("Bearer made-up-secret")
-                        .post("/events", json, alert)
+                        .postJson("/events", alert)
                         .at("/detail"))
                 .endsWith("Providers send their webhooks to /webhooks/<producer>.");
-        assertThat(shop.post("/webhooks/alerts", json, alert).at("/detail"))
+        assertThat(shop.postJson("/webhooks/alerts", alert).at("/detail"))
                 .isEqualTo("This is the token of shop, which must send to /events.");
     }
 
     @Test
     void postToRootSaysWhereEventsGo() {
-        for (Receiver sender :
-                new Receiver[] {running.client(), running.client().as("Bearer shop-token"), ada}) {
+        for (ReceiverClient sender :
+                new ReceiverClient[] {running.client(), running.client().as("Bearer shop-token"), ada}) {
             assertThat(sender.post("/", HEADERS, "{}").at("/detail")).startsWith("Send CloudEvents to /events");
         }
     }
 
     private static void awaitIncident(String producer) {
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(ada.get("/incidents").text())
-                        .contains("Events from " + producer + " may be missing"));
+        await().untilAsserted(() ->
+                assertThat(ada.get("/incidents").text()).contains("Events from " + producer + " may be missing"));
     }
 
     private static String event(String source, String type) {
         return """
-                {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"order-1","data":{"schemaVersion":1}}""".formatted(Receiver.newId(), source, type);
+                {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"order-1","data":{"schemaVersion":1}}""".formatted(ReceiverClient.newId(), source, type);
     }
 
     private static Response withBearer(String token, String body) {

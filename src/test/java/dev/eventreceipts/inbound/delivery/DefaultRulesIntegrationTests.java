@@ -2,13 +2,13 @@ package dev.eventreceipts.inbound.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Project;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ class DefaultRulesIntegrationTests {
     private static final ContractDirectory CONTRACTS = new ContractDirectory();
     private static RunningReceiver running;
 
-    private final String id = Receiver.newId();
+    private final String id = ReceiverClient.newId();
 
     @BeforeAll
     static void start() {
@@ -146,7 +146,7 @@ class DefaultRulesIntegrationTests {
     @ExtendWith(OutputCaptureExtension.class)
     void sampleIsStrictAndNamesItsSettings(CapturedOutput log) {
         try (RunningReceiver sample = RunningReceiver.start(OnH2.Database.newDatabase())) {
-            Response response = sample.client().post("/events", headers(Receiver.TYPE, "application/json"), "{}");
+            Response response = sample.client().post("/events", headers(ReceiverClient.TYPE, "application/json"), "{}");
 
             assertThat(response.body().path("violations").findValuesAsString("reason"))
                     .containsExactly("missing-subject", "source-outside-orders-boundary", "missing-schema-version");
@@ -165,7 +165,8 @@ class DefaultRulesIntegrationTests {
                 OnH2.Database.newDatabase(),
                 "--event-receipts.contracts=" + Project.file("http-samples/contracts"),
                 "--spring.config.additional-location=" + Project.file("http-samples/application.yaml"))) {
-            Response response = restarted.client().post("/events", headers(Receiver.TYPE, "application/json"), "{}");
+            Response response =
+                    restarted.client().post("/events", headers(ReceiverClient.TYPE, "application/json"), "{}");
 
             assertThat(response.body().path("violations").findValuesAsString("reason"))
                     .containsExactly("missing-subject", "source-outside-orders-boundary", "missing-schema-version");

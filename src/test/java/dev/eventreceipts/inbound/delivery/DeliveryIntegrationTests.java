@@ -2,10 +2,10 @@ package dev.eventreceipts.inbound.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,30 +31,30 @@ class DeliveryIntegrationTests {
         @LocalServerPort
         private int port;
 
-        private Receiver receiver;
+        private ReceiverClient receiver;
 
         @BeforeEach
         void connect() {
-            receiver = new Receiver(port);
+            receiver = new ReceiverClient(port);
         }
 
         @Test
         void firstDeliveryIsRecordedDuplicateIsSuppressedUnknownVersionIsRejected() {
-            String id = Receiver.newId();
-            Response first = receiver.structured(id, Receiver.data(1, "paid"));
+            String id = ReceiverClient.newId();
+            Response first = receiver.structured(id, ReceiverClient.data(1, "paid"));
             assertThat(first.line()).isEqualTo("201 effect-recorded");
             assertThat(first.headers()).containsEntry("Location", first.at("/receipts/0/href"));
             assertThat(first.at("/receipts/0/key")).isEqualTo("orders-projection@1:urn:checkout:orders:" + id);
             assertThat(first.body().at("/receipts/0/projection").toString())
                     .isEqualTo("{\"orderId\":\"order-104\",\"status\":\"paid\"}");
 
-            Response duplicate = receiver.binary(id, Receiver.data(1, "paid"));
+            Response duplicate = receiver.binary(id, ReceiverClient.data(1, "paid"));
             assertThat(duplicate.line()).isEqualTo("200 duplicate-or-replay-suppressed");
             assertThat(duplicate.at("/receipts/0/id")).isEqualTo(first.at("/receipts/0/id"));
             assertThat(duplicate.at("/receipts/0/recordedAt")).isEqualTo(first.at("/receipts/0/recordedAt"));
             assertThat(duplicate.at("/receipts/0/duplicates")).isEqualTo("1");
 
-            Response unknown = receiver.binary(id, Receiver.data(3, "paid"));
+            Response unknown = receiver.binary(id, ReceiverClient.data(3, "paid"));
             assertThat(unknown.line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
             assertThat(unknown.at("/effect")).isEqualTo("false");
 
@@ -64,9 +64,9 @@ class DeliveryIntegrationTests {
 
         @Test
         void otherContentUnderTheSameIdIsAConflict() {
-            String id = Receiver.newId();
-            receiver.binary(id, Receiver.data(1, "paid"));
-            Response conflict = receiver.binary(id, Receiver.data(1, "cancelled"));
+            String id = ReceiverClient.newId();
+            receiver.binary(id, ReceiverClient.data(1, "paid"));
+            Response conflict = receiver.binary(id, ReceiverClient.data(1, "cancelled"));
             assertThat(conflict.line()).isEqualTo("409 rejected identity-conflict");
             assertThat(receiver.items("/receipts", id)
                             .at("/0/projection/status")
@@ -76,9 +76,10 @@ class DeliveryIntegrationTests {
 
         @Test
         void receiptHasTheSameOutcomeInEveryResponse() {
-            String id = Receiver.newId();
-            String first = receiver.binary(id, Receiver.data(1, "paid")).at("/receipts/0/outcome");
-            String duplicate = receiver.binary(id, Receiver.data(1, "paid")).at("/receipts/0/outcome");
+            String id = ReceiverClient.newId();
+            String first = receiver.binary(id, ReceiverClient.data(1, "paid")).at("/receipts/0/outcome");
+            String duplicate =
+                    receiver.binary(id, ReceiverClient.data(1, "paid")).at("/receipts/0/outcome");
             String listed = receiver.items("/receipts", id).at("/0/outcome").asString();
             assertThat(first).isEqualTo("recorded");
             assertThat(duplicate).isEqualTo(first);
@@ -87,25 +88,25 @@ class DeliveryIntegrationTests {
 
         @Test
         void eachEventOfABatchHasItsOwnResult() {
-            String good = Receiver.newId();
-            String rejected = Receiver.newId();
+            String good = ReceiverClient.newId();
+            String rejected = ReceiverClient.newId();
             Response mixed = batch(event(good, 1), event(rejected, 3));
             assertThat(mixed.status()).isEqualTo(207);
             assertThat(mixed.at("/items/0/status")).isEqualTo("201");
             assertThat(mixed.at("/items/1/status")).isEqualTo("422");
             assertThat(mixed.at("/items/1/reason")).isEqualTo("schema-version-not-accepted");
 
-            assertThat(batch(event(good, 1), event(Receiver.newId(), 2)).status())
+            assertThat(batch(event(good, 1), event(ReceiverClient.newId(), 2)).status())
                     .isEqualTo(200);
 
-            Response allRejected = batch(event(rejected, 3), event(Receiver.newId(), 3));
+            Response allRejected = batch(event(rejected, 3), event(ReceiverClient.newId(), 3));
             assertThat(allRejected.line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
             assertThat(allRejected.body().path("items")).hasSize(2);
         }
 
         @Test
         void invalidEventRejectsTheWholeBatch() {
-            String good = Receiver.newId();
+            String good = ReceiverClient.newId();
             Response response = batch(event(good, 1), event("", 1));
             assertThat(response.line()).isEqualTo("400 rejected missing-id");
             assertThat(response.at("/violations/0/location")).isEqualTo("/1");
@@ -115,49 +116,50 @@ class DeliveryIntegrationTests {
         /** A Knative broker treats a success whose body is not an event as a failure, and delivers again. */
         @Test
         void senderThatPrefersNoBodyGetsNone() {
-            Map<String, String> headers = new HashMap<>(Receiver.headers(Receiver.newId()));
+            Map<String, String> headers = new HashMap<>(ReceiverClient.headers(ReceiverClient.newId()));
             headers.put("Prefer", "reply");
-            Response first = receiver.post("/events", headers, Receiver.data(1, "paid"));
+            Response first = receiver.post("/events", headers, ReceiverClient.data(1, "paid"));
             assertThat(first.status()).isEqualTo(201);
             assertThat(first.text()).isEmpty();
             assertThat(first.headers()).containsKey("Location").doesNotContainKey("Content-Type");
 
             headers.put("Prefer", "return=minimal, wait=5");
-            Response duplicate = receiver.post("/events", headers, Receiver.data(1, "paid"));
+            Response duplicate = receiver.post("/events", headers, ReceiverClient.data(1, "paid"));
             assertThat(duplicate.status()).isEqualTo(204);
             assertThat(duplicate.headers()).containsEntry("Preference-Applied", "return=minimal");
 
-            Response rejected = receiver.post("/events", headers, Receiver.data(3, "paid"));
+            Response rejected = receiver.post("/events", headers, ReceiverClient.data(3, "paid"));
             assertThat(rejected.line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
 
             Response partlyRejected = receiver.post(
                     "/events",
                     Map.of("Content-Type", "application/cloudevents-batch+json", "Prefer", "return=minimal"),
-                    "[" + event(Receiver.newId(), 1) + "," + event(Receiver.newId(), 3) + "]");
+                    "[" + event(ReceiverClient.newId(), 1) + "," + event(ReceiverClient.newId(), 3) + "]");
             assertThat(partlyRejected.status()).isEqualTo(207);
             assertThat(partlyRejected.at("/items/1/reason")).isEqualTo("schema-version-not-accepted");
         }
 
         @Test
         void contentEncodingMayBeAListOfIdentities() {
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
+            Map<String, String> headers = ReceiverClient.headers(ReceiverClient.newId());
             headers.put("Content-Encoding", "identity, , Identity");
-            assertThat(receiver.post("/events", headers, Receiver.data(1, "paid"))
+            assertThat(receiver.post("/events", headers, ReceiverClient.data(1, "paid"))
                             .status())
                     .isEqualTo(201);
             headers.put("Content-Encoding", "identity, gzip");
-            assertThat(receiver.post("/events", headers, Receiver.data(1, "paid"))
+            assertThat(receiver.post("/events", headers, ReceiverClient.data(1, "paid"))
                             .status())
                     .isEqualTo(415);
         }
 
         @Test
         void mediaTypeWithQualityZeroIsNotChosen() {
-            String id = Receiver.newId();
-            receiver.binary(id, Receiver.data(1, "paid"));
-            Response history = receiver.send(receiver.request("/event-history?source=" + Receiver.SOURCE + "&id=" + id)
-                    .header("Accept", "application/cloudevents+json;q=0")
-                    .build());
+            String id = ReceiverClient.newId();
+            receiver.binary(id, ReceiverClient.data(1, "paid"));
+            Response history =
+                    receiver.send(receiver.request("/event-history?source=" + ReceiverClient.SOURCE + "&id=" + id)
+                            .header("Accept", "application/cloudevents+json;q=0")
+                            .build());
             assertThat(history.at("/event/id")).isEqualTo(id);
         }
 
@@ -170,7 +172,8 @@ class DeliveryIntegrationTests {
 
         private static String event(String id, int schemaVersion) {
             return """
-                    {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"order-104","data":%s}""".formatted(id, Receiver.SOURCE, Receiver.TYPE, Receiver.data(schemaVersion, "paid"));
+                    {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"order-104","data":%s}""".formatted(
+                            id, ReceiverClient.SOURCE, ReceiverClient.TYPE, ReceiverClient.data(schemaVersion, "paid"));
         }
     }
 }

@@ -2,11 +2,11 @@ package dev.eventreceipts.inbound.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.RawHttp;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.RawHttp;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -31,11 +31,11 @@ class HttpIntegrationTests {
     @LocalServerPort
     private int port;
 
-    private Receiver receiver;
+    private ReceiverClient receiver;
 
     @BeforeEach
     void connect() {
-        receiver = new Receiver(port);
+        receiver = new ReceiverClient(port);
     }
 
     /** Tomcat has 200 threads by default. A delivery would then have to wait until slow uploads end with 408. */
@@ -107,12 +107,12 @@ class HttpIntegrationTests {
 
                 """.formatted(
                                         header,
-                                        Receiver.newId(),
-                                        Receiver.SOURCE,
-                                        Receiver.TYPE,
-                                        Receiver.data(1, "paid").length())
+                                        ReceiverClient.newId(),
+                                        ReceiverClient.SOURCE,
+                                        ReceiverClient.TYPE,
+                                        ReceiverClient.data(1, "paid").length())
                                 .replace("\n", "\r\n")
-                        + Receiver.data(1, "paid"));
+                        + ReceiverClient.data(1, "paid"));
         assertThat(response).startsWith("HTTP/1.1 201 ");
     }
 
@@ -130,15 +130,15 @@ class HttpIntegrationTests {
 
     @Test
     void bodyOverTheLimitIsRejectedAndNotStored() {
-        String id = Receiver.newId();
-        Response response = receiver.binary(id, Receiver.data(1, "x".repeat(256 * 1024)));
+        String id = ReceiverClient.newId();
+        Response response = receiver.binary(id, ReceiverClient.data(1, "x".repeat(256 * 1024)));
         assertThat(response.line()).isEqualTo("413 rejected event-too-large");
         assertThat(receiver.items("/rejections", id)).isEmpty();
     }
 
     @Test
     void largeBodyWithinTheLimitIsRecorded() {
-        assertThat(receiver.binary(Receiver.newId(), Receiver.data(1, "x".repeat(200 * 1024)))
+        assertThat(receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "x".repeat(200 * 1024)))
                         .status())
                 .isEqualTo(201);
     }
@@ -150,8 +150,8 @@ class HttpIntegrationTests {
                 RunningReceiver.start(OnH2.Database.newDatabase(), "--server.http2.enabled=true")) {
             HttpRequest.Builder request = HttpRequest.newBuilder(
                             URI.create("http://127.0.0.1:" + http2.port() + "/events"))
-                    .POST(HttpRequest.BodyPublishers.ofString(Receiver.data(1, "paid")));
-            Receiver.headers(Receiver.newId()).forEach(request::header);
+                    .POST(HttpRequest.BodyPublishers.ofString(ReceiverClient.data(1, "paid")));
+            ReceiverClient.headers(ReceiverClient.newId()).forEach(request::header);
             HttpResponse<String> response = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_2)
                     .build()
@@ -162,8 +162,8 @@ class HttpIntegrationTests {
     }
 
     private Response deliver(String header, String value) {
-        Map<String, String> headers = new HashMap<>(Receiver.headers(Receiver.newId()));
+        Map<String, String> headers = new HashMap<>(ReceiverClient.headers(ReceiverClient.newId()));
         headers.put(header, value);
-        return receiver.post("/events", headers, Receiver.data(1, "paid"));
+        return receiver.post("/events", headers, ReceiverClient.data(1, "paid"));
     }
 }

@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.EventReceipts;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.traffic.ProducerActivity;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import io.cloudevents.CloudEvent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,7 +40,6 @@ import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.dao.TransientDataAccessException;
-import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 import org.springframework.transaction.TransactionDefinition;
@@ -61,9 +60,9 @@ class ReceiveIntegrationTests {
     private static RunningReceiver running;
     private static EventReceipts receipts;
     private static JdbcTemplate jdbc;
-    private static Receiver ada;
+    private static ReceiverClient ada;
 
-    private final String id = Receiver.newId();
+    private final String id = ReceiverClient.newId();
 
     static class Orders {
 
@@ -84,7 +83,7 @@ class ReceiveIntegrationTests {
             var task = new FutureTask<>(work, true);
             var thread = new Thread(task);
             thread.start();
-            await().atMost(PATIENCE).until(() -> thread.getState() == Thread.State.TIMED_WAITING || task.isDone());
+            await().until(() -> thread.getState() == Thread.State.TIMED_WAITING || task.isDone());
             return new Call(thread, task);
         }
 
@@ -107,7 +106,7 @@ class ReceiveIntegrationTests {
         });
         receipts = running.receipts();
         jdbc = running.bean(JdbcTemplate.class);
-        ada = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", UTF_8));
+        ada = running.client().asOperator("ada");
     }
 
     private static RunningReceiver start(ApplicationContextInitializer<GenericApplicationContext> beans) {
@@ -227,7 +226,8 @@ class ReceiveIntegrationTests {
     void replayReadsTheStoredHeaders() {
         receipts.receive("shop", Map.of("__TypeId__", "com.acme.Größe"), body(id));
 
-        var replay = ada.post("/rejections/" + findRejections("id", body(id)).get(0) + "/replay", JSON, "{}");
+        var replay =
+                ada.postJson("/rejections/" + findRejections("id", body(id)).get(0) + "/replay", "{}");
 
         assertThat(replay.at("/event/type")).isEqualTo("com.acme.Größe");
     }
@@ -450,12 +450,11 @@ class ReceiveIntegrationTests {
     }
 
     private static CloudEvent awaitEffect(String id) {
-        await().atMost(PATIENCE).until(() -> handled.containsKey(id));
+        await().until(() -> handled.containsKey(id));
         return Objects.requireNonNull(handled.get(id));
     }
 
     private static void awaitIncident(String text) {
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(ada.get("/incidents").text()).contains(text));
+        await().untilAsserted(() -> assertThat(ada.get("/incidents").text()).contains(text));
     }
 }

@@ -3,11 +3,6 @@ package dev.eventreceipts.inbound.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.Project;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.Delivery;
@@ -16,6 +11,11 @@ import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
 import dev.eventreceipts.core.rejection.RejectionRepository;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.inbound.delivery.DeliveryService;
 import dev.eventreceipts.support.host.Host;
 import io.cloudevents.CloudEvent;
@@ -74,8 +74,8 @@ class TopicIntegrationTests {
 
     private static EmbeddedKafkaKraftBroker broker;
     private static RunningReceiver running;
-    private static Receiver producer;
-    private static Receiver operator;
+    private static ReceiverClient producer;
+    private static ReceiverClient operator;
     private static Producer<byte[], byte[]> records;
 
     @BeforeAll
@@ -97,9 +97,7 @@ class TopicIntegrationTests {
                 "--event-receipts.targets.events.topic=events",
                 "--event-receipts.targets.steps.topic=steps");
         producer = running.client().as("Bearer shop-token");
-        operator = running.client()
-                .as("Basic "
-                        + Base64.getEncoder().encodeToString("ada:ada-password".getBytes(StandardCharsets.US_ASCII)));
+        operator = running.client().asOperator("ada");
         records = new KafkaProducer<>(
                 KafkaTestUtils.producerProps(broker), new ByteArraySerializer(), new ByteArraySerializer());
     }
@@ -115,11 +113,12 @@ class TopicIntegrationTests {
         return CloudEventBuilder.v1()
                 .withId(id)
                 .withSource(URI.create(source))
-                .withType(Receiver.TYPE)
+                .withType(ReceiverClient.TYPE)
                 .withSubject("Bestellung für 50 % \"mehr\"")
                 .withExtension("partitionkey", "customer-7")
                 .withData(
-                        "application/json", Receiver.data(schemaVersion, "paid").getBytes(StandardCharsets.UTF_8))
+                        "application/json",
+                        ReceiverClient.data(schemaVersion, "paid").getBytes(StandardCharsets.UTF_8))
                 .build();
     }
 
@@ -128,19 +127,17 @@ class TopicIntegrationTests {
     }
 
     private static JsonNode find(String path, String id) {
-        return operator.get(path + "?id=" + Receiver.encode(id)).body().path("items");
+        return operator.get(path + "?id=" + ReceiverClient.encode(id)).body().path("items");
     }
 
     private static JsonNode awaitOne(String path, String id) {
-        return await().atMost(Duration.ofSeconds(30))
-                .until(() -> find(path, id), items -> !items.isEmpty())
-                .get(0);
+        return await().until(() -> find(path, id), items -> !items.isEmpty()).get(0);
     }
 
     @Test
     @Tag("slow")
     void firstOfTwoRecordsWithOneIdIsRecordedInALargePoll() {
-        String prefix = Receiver.newId();
+        String prefix = ReceiverClient.newId();
         List<ConsumerRecord<byte[], byte[]>> poll = new ArrayList<>();
         for (int i = 0; i < 2_000; i++) {
             CloudEvent event = CloudEventBuilder.from(event(prefix + i % 20, SOURCE, 1))
@@ -183,7 +180,7 @@ class TopicIntegrationTests {
     @ParameterizedTest
     @CsvSource({"4b756e646520c3bc2b2534, Kunde ü+%4", "0000000000000007, 0x0000000000000007", "ff2520, 0xff2520"})
     void keyBecomesThePartitionKeyAndIsRelayedWithItsBytes(String hex, String partitionKey) {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         byte[] key = HexFormat.of().parseHex(hex);
         records.send(KafkaMessageFactory.createWriter("orders", key).writeStructured(move(id), new JsonFormat()));
 
@@ -197,7 +194,7 @@ class TopicIntegrationTests {
     @Test
     @Tag("slow")
     void eventKeepsItsOwnPartitionKeyAndItsRecordKeepsItsKey() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         records.send(
                 KafkaMessageFactory.createWriter("orders", new byte[] {'k'}).writeBinary(event(id, SOURCE, 1)));
 
@@ -209,12 +206,12 @@ class TopicIntegrationTests {
 
     @Test
     void recordWithoutAKeyHasNoOrderButARequestWithoutOneIsRejected() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         records.send(KafkaMessageFactory.<byte[]>createWriter("orders", null).writeBinary(move(id)));
         Response request = producer.post(
                 "/events",
                 Map.of("Content-Type", JsonFormat.CONTENT_TYPE),
-                new JsonFormat().serialize(move(Receiver.newId())));
+                new JsonFormat().serialize(move(ReceiverClient.newId())));
 
         assertThat(toEvent(awaitSentOn(id)).getExtensionNames()).isEmpty();
         assertThat(isOrdered(id)).isFalse();
@@ -227,8 +224,8 @@ class TopicIntegrationTests {
     @ValueSource(strings = {"", "ff00"})
     void storedEventsAndRejectionsRememberTheKey(String hex) {
         byte[] key = HexFormat.of().parseHex(hex);
-        String recorded = Receiver.newId();
-        String rejected = Receiver.newId();
+        String recorded = ReceiverClient.newId();
+        String rejected = ReceiverClient.newId();
         records.send(KafkaMessageFactory.createWriter("orders", key).writeBinary(move(recorded)));
         String batch =
                 "[" + new String(new JsonFormat().serialize(event(rejected, SOURCE, 7)), StandardCharsets.UTF_8) + "]";
@@ -256,17 +253,13 @@ class TopicIntegrationTests {
     @Test
     @Tag("slow")
     void erasureFindsAValueInTheKeyAndRemovesTheKey() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         byte[] key = ("\0\0 " + id + "@example.test").getBytes(StandardCharsets.UTF_8);
         records.send(KafkaMessageFactory.createWriter("orders", key).writeBinary(event(id, SOURCE, 1)));
-        await().atMost(Duration.ofSeconds(30))
-                .until(() ->
-                        awaitOne("/receipts", id).path("outcome").asString().equals("delivered"));
+        await().until(() -> awaitOne("/receipts", id).path("outcome").asString().equals("delivered"));
 
-        Response erasure = operator.post(
-                "/erasures",
-                Map.of("Content-Type", "application/json"),
-                "{\"text\":\"%s@example.test\",\"reason\":\"test\"}".formatted(id));
+        Response erasure =
+                operator.postJson("/erasures", "{\"text\":\"%s@example.test\",\"reason\":\"test\"}".formatted(id));
 
         assertThat(erasure.status()).as(erasure.text()).isLessThan(300);
         await().until(() -> running.bean(JdbcTemplate.class)
@@ -276,7 +269,7 @@ class TopicIntegrationTests {
 
     @Test
     void recordsOfOneKeyShareAQueueWhateverTheirSourceButRequestsDoNot() {
-        List<String> ids = Stream.generate(Receiver::newId).limit(4).toList();
+        List<String> ids = Stream.generate(ReceiverClient::newId).limit(4).toList();
         for (int i = 0; i < ids.size(); i++) {
             CloudEvent event = CloudEventBuilder.from(event(ids.get(i), SOURCE + i, 1))
                     .withType("move")
@@ -296,16 +289,14 @@ class TopicIntegrationTests {
         // Without its message, the event counts as recorded before the consumer had a target, so a replay adds one.
         running.bean(JdbcTemplate.class)
                 .update("delete from event_receipts_outbox where ordering_key = ?", queues.get(0));
-        operator.post(
-                "/replays", Map.of("Content-Type", "application/json"), "{\"events\":{\"consumer\":\"moves@1\"}}");
+        operator.postJson("/replays", "{\"events\":{\"consumer\":\"moves@1\"}}");
         assertThat(findQueue(ids.get(1))).isEqualTo(queues.get(0));
     }
 
     private static UUID findQueue(String id) {
         UUID receipt = idOf(awaitOne("/receipts", id));
         String select = "select ordering_key from event_receipts_outbox where receipt = ?";
-        return await().atMost(Duration.ofSeconds(30))
-                .until(
+        return await().until(
                         () -> running.bean(JdbcTemplate.class).queryForList(select, UUID.class, receipt),
                         found -> !found.isEmpty())
                 .get(0);
@@ -379,14 +370,13 @@ class TopicIntegrationTests {
 
     @Test
     void rejectedRecordShowsItsPositionAndItsRepetitionIsTheSameRejection() throws Exception {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         ProducerRecord<byte[], byte[]> invalid = new ProducerRecord<>("orders", null);
         invalid.headers().add("ce_id", id.getBytes(StandardCharsets.US_ASCII));
         long offset = records.send(invalid).get().offset();
         records.send(invalid);
 
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> awaitOne("/rejections", id).path("count").intValue() == 2);
+        await().until(() -> awaitOne("/rejections", id).path("count").intValue() == 2);
 
         String path = "/rejections/" + idOf(awaitOne("/rejections", id));
         assertThat(operator.get(path).body().at("/input/headers"))
@@ -402,23 +392,21 @@ class TopicIntegrationTests {
     void plainJsonRecordWithoutADefinitionGetsAdvice() {
         records.send(new ProducerRecord<>("orders", "{\"kind\":\"counted\"}".getBytes(StandardCharsets.UTF_8)));
 
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> operator.get("/rejections?reason=missing-id")
-                        .text()
-                        .contains("give its producer a webhook definition"));
+        await().until(() -> operator.get("/rejections?reason=missing-id")
+                .text()
+                .contains("give its producer a webhook definition"));
     }
 
     @Test
     void plainJsonRecordIsReadWithAWebhookDefinition() throws IOException {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         byte[] json = "{\"kind\":\"counted\",\"article\":\"tea\"}".getBytes(StandardCharsets.UTF_8);
         var record = new ProducerRecord<>("counts", "tea".getBytes(StandardCharsets.UTF_8), json);
         record.headers().add("Count-Id", id.getBytes(StandardCharsets.UTF_8));
         records.send(record);
         records.send(record);
 
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> awaitOne("/receipts", id).path("duplicates").intValue() == 1);
+        await().until(() -> awaitOne("/receipts", id).path("duplicates").intValue() == 1);
 
         Response receipt = operator.get(awaitOne("/receipts", id).path("href").asString());
         assertThat(receipt.at("/projection/article")).isEqualTo("tea");
@@ -433,7 +421,7 @@ class TopicIntegrationTests {
 
     @Test
     void recordsAndRequestsAreDeliveriesOfOneEvent() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         CloudEvent event = event(id, SOURCE, 1);
         byte[] json = new JsonFormat().serialize(event);
 
@@ -441,17 +429,16 @@ class TopicIntegrationTests {
         assertThat(awaitOne("/receipts", id).path("duplicates").intValue()).isZero();
         records.send(KafkaMessageFactory.createWriter("orders", new byte[0]).writeStructured(event, new JsonFormat()));
         Response structured = producer.post("/events", Map.of("Content-Type", "application/cloudevents+json"), json);
-        Map<String, String> headers = new HashMap<>(Receiver.headers(id));
+        Map<String, String> headers = new HashMap<>(ReceiverClient.headers(id));
         headers.put("ce-source", SOURCE);
         headers.put("ce-subject", "Bestellung%20f%C3%BCr%2050%20%25%20%22mehr%22");
-        Response binary = producer.post("/events", headers, Receiver.data(1, "paid"));
+        Response binary = producer.post("/events", headers, ReceiverClient.data(1, "paid"));
 
         assertThat(structured.line()).isEqualTo("200 duplicate-or-replay-suppressed");
         assertThat(binary.line()).isEqualTo("200 duplicate-or-replay-suppressed");
         headers.put("Content-Type", "application/avro");
         assertThat(producer.post("/events", headers, AVRO).line()).isEqualTo("200 duplicate-or-replay-suppressed");
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> awaitOne("/receipts", id).path("duplicates").intValue() == 4);
+        await().until(() -> awaitOne("/receipts", id).path("duplicates").intValue() == 4);
         assertThat(find("/receipts", id)).hasSize(1);
     }
 
@@ -476,9 +463,9 @@ class TopicIntegrationTests {
     @Test
     @Tag("slow")
     void rejectedRecordsAreStoredAndCanBeReplayed() {
-        String unknownVersion = Receiver.newId();
-        String foreign = Receiver.newId();
-        String unreadable = Receiver.newId();
+        String unknownVersion = ReceiverClient.newId();
+        String foreign = ReceiverClient.newId();
+        String unreadable = ReceiverClient.newId();
         send(event(unknownVersion, SOURCE, 7));
         send(event(foreign, "urn:checkout:till:1", 1));
         ProducerRecord<byte[], byte[]> latin = new ProducerRecord<>("orders", null);
@@ -489,8 +476,7 @@ class TopicIntegrationTests {
         JsonNode rejection = awaitOne("/rejections", unknownVersion);
         assertThat(rejection.path("reason").stringValue()).isEqualTo("schema-version-not-accepted");
         assertThat(rejection.path("producer").stringValue()).isEqualTo("shop");
-        Response replay = operator.post(
-                rejection.path("href").stringValue("") + "/replay", Map.of("Content-Type", "application/json"), "{}");
+        Response replay = operator.postJson(rejection.path("href").stringValue("") + "/replay", "{}");
         assertThat(replay.line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
         assertThat(awaitOne("/rejections", foreign).path("reason").stringValue())
                 .isEqualTo("source-not-allowed");
@@ -503,8 +489,8 @@ class TopicIntegrationTests {
     @Test
     @Tag("slow")
     void avroDataAreReadWithTheSchemaThatTheyName() {
-        String id = Receiver.newId();
-        Map<String, String> headers = new HashMap<>(Receiver.headers(id));
+        String id = ReceiverClient.newId();
+        Map<String, String> headers = new HashMap<>(ReceiverClient.headers(id));
         headers.put("ce-source", SOURCE);
         headers.put("Content-Type", "application/vnd.apache.avro+binary");
         byte[] otherId = AVRO.clone();
@@ -528,7 +514,7 @@ class TopicIntegrationTests {
 
     @Test
     void recordedEventGoesOnToItsTopicAsItCameAndInItsTrace() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         CloudEvent event = event(id, SOURCE, 1);
         byte[] trace = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01".getBytes(StandardCharsets.UTF_8);
         var traced = KafkaMessageFactory.createWriter("orders", new byte[0]).writeBinary(event);
@@ -544,7 +530,7 @@ class TopicIntegrationTests {
     @Test
     @Tag("slow")
     void topicGetsARenamedFieldAlsoAtItsOldPlace() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         String data = "{\"schemaVersion\":2,\"orderNumber\":\"A-7\",\"status\":\"paid\"}";
         send(CloudEventBuilder.from(event(id, SOURCE, 2))
                 .withData(data.getBytes(StandardCharsets.UTF_8))
@@ -557,7 +543,7 @@ class TopicIntegrationTests {
 
     @Test
     void envelopeInTheDataDoesNotReplaceTheEventInTheTopic() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         String envelope = """
                 {"specversion":"1.0","id":"%s","source":"urn:payments","type":"payment.settled",\
                 "schemaVersion":1,"orderId":"A-7","status":"paid"}""".formatted(id);
@@ -575,8 +561,7 @@ class TopicIntegrationTests {
     /** Reads the topic {@code events} from its beginning until this event comes. */
     private static ConsumerRecord<String, byte[]> awaitSentOn(String id) {
         try (Consumer<String, byte[]> consumer = read("events")) {
-            return await().atMost(Duration.ofSeconds(30))
-                    .until(
+            return await().until(
                             () -> StreamSupport.stream(
                                             consumer.poll(Duration.ofMillis(100))
                                                     .spliterator(),
@@ -589,7 +574,7 @@ class TopicIntegrationTests {
     }
 
     private static Consumer<String, byte[]> read(String topic) {
-        Map<String, Object> settings = KafkaTestUtils.consumerProps(broker, Receiver.newId(), true);
+        Map<String, Object> settings = KafkaTestUtils.consumerProps(broker, ReceiverClient.newId(), true);
         settings.put("session.timeout.ms", "10000");
         settings.put("key.deserializer.encoding", "ISO-8859-1"); // one character for each byte
         Consumer<String, byte[]> consumer = new DefaultKafkaConsumerFactory<>(
@@ -607,7 +592,7 @@ class TopicIntegrationTests {
     @Test
     @Tag("slow")
     void strictKeepsTheOrderOfAPartitionAndGivesRecordsTheKey() {
-        List<String> ids = Stream.generate(Receiver::newId).limit(150).toList();
+        List<String> ids = Stream.generate(ReceiverClient::newId).limit(150).toList();
         OffsetDateTime time = OffsetDateTime.parse("2026-01-01T00:00:00Z");
         for (int i = 0; i < ids.size(); i++) {
             send(CloudEventBuilder.from(event(ids.get(i), SOURCE, 1))
@@ -628,23 +613,22 @@ class TopicIntegrationTests {
     @Test
     @Tag("slow")
     void topicIsReadWithTheNewGroupProtocol() {
-        String id = Receiver.newId();
-        send(event(id, Receiver.SOURCE, 1));
+        String id = ReceiverClient.newId();
+        send(event(id, ReceiverClient.SOURCE, 1));
 
         try (RunningReceiver other = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
                 "--spring.kafka.bootstrap-servers=" + broker.getBrokersAsString(),
                 "--spring.kafka.consumer.properties.group.protocol=consumer",
                 "--event-receipts.topics.orders.group=new-protocol")) {
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> other.client().items("/receipts", id).size() == 1);
+            await().until(() -> other.client().items("/receipts", id).size() == 1);
         }
     }
 
     @Test
     @Tag("slow")
     void pausedApplicationReadsNoRecordsUntilItIsRestarted() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         var application =
                 (ConfigurableApplicationContext) running.bean(Host.class).context();
         application.pause();

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.revision.InstanceTable;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -50,8 +50,6 @@ import tools.jackson.databind.JsonNode;
 /** Topics that cannot be read, or must not be read, and records that are gone. Each test has its own topics. */
 @ExtendWith(OutputCaptureExtension.class)
 class TopicProblemIntegrationTests {
-
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
 
     private static EmbeddedKafkaKraftBroker broker;
     private static Admin admin;
@@ -177,7 +175,7 @@ class TopicProblemIntegrationTests {
             TopicReaderManager topics = receiver.bean(TopicReaderManager.class);
             AtomicLong seconds = new AtomicLong();
 
-            await().atMost(PATIENCE).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
+            await().pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
                 topics.checkTopics(Instant.now().plusSeconds(seconds.addAndGet(20)));
                 assertThat(incidents(receiver))
                         .map(TopicProblemIntegrationTests::summarize)
@@ -192,7 +190,7 @@ class TopicProblemIntegrationTests {
     void expiredRecordsAreAnIncidentUntilAPersonDismissesIt() throws Exception {
         var partition = new TopicPartition("expiring", 0);
         try (RunningReceiver receiver = start(PostgresServer.newDatabase(), "topics.expiring.group=expiring")) {
-            await().atMost(PATIENCE).until(() -> committed("expiring").containsKey(partition));
+            await().until(() -> committed("expiring").containsKey(partition));
             TopicReaderManager topics = receiver.bean(TopicReaderManager.class);
             topics.stop();
             List<String> ids =
@@ -202,17 +200,15 @@ class TopicProblemIntegrationTests {
                     .get();
             topics.start();
 
-            await().atMost(PATIENCE).until(() -> isRecorded(receiver, ids.get(4)));
+            await().until(() -> isRecorded(receiver, ids.get(4)));
             assertThat(ids).map(id -> isRecorded(receiver, id)).containsExactly(false, false, false, true, true);
             JsonNode incident = incidents(receiver).get(0);
             assertThat(summarize(incident)).startsWith("critical events-missing topic:expiring: Kafka has removed");
             assertThat(incident.path("count").intValue()).isEqualTo(3);
 
             receiver.client()
-                    .post(
-                            "/incidents/" + incident.path("id").asString() + "/dismiss",
-                            Map.of("Content-Type", "application/json"),
-                            "{\"reason\":\"sent again\"}");
+                    .postJson(
+                            "/incidents/" + incident.path("id").asString() + "/dismiss", "{\"reason\":\"sent again\"}");
             assertThat(incidents(receiver)).isEmpty();
         }
     }
@@ -224,16 +220,16 @@ class TopicProblemIntegrationTests {
         var partition = new TopicPartition("blocked", 0);
         List<String> ids;
         try (RunningReceiver first = start(database, "topics.blocked.group=blocked")) {
-            await().atMost(PATIENCE).until(() -> committed("blocked").containsKey(partition));
+            await().until(() -> committed("blocked").containsKey(partition));
             PostgresServer.execute(database, """
                     create function fail() returns trigger language plpgsql
                         as 'begin raise exception using errcode = ''disk_full''; end';
                     create trigger full_disk before insert on event_receipts_event execute function fail()""");
             ids = Stream.generate(() -> send("blocked", 0)).limit(3).toList();
-            await().atMost(PATIENCE).until(() -> output.getAll().contains("The topic blocked is blocked"));
+            await().until(() -> output.getAll().contains("The topic blocked is blocked"));
 
             try (RunningReceiver second = start(database, "topics.blocked.group=blocked")) {
-                await().atMost(PATIENCE).until(() -> countMembers("blocked") == 2);
+                await().until(() -> countMembers("blocked") == 2);
                 assertThat(ids).noneMatch(id -> isRecorded(first, id) || isRecorded(second, id));
             }
         }
@@ -241,7 +237,7 @@ class TopicProblemIntegrationTests {
 
         PostgresServer.execute(database, "drop trigger full_disk on event_receipts_event");
         try (RunningReceiver restarted = start(database, "topics.blocked.group=blocked")) {
-            await().atMost(PATIENCE).until(() -> ids.stream().allMatch(id -> isRecorded(restarted, id)));
+            await().until(() -> ids.stream().allMatch(id -> isRecorded(restarted, id)));
         }
     }
 
@@ -270,9 +266,8 @@ class TopicProblemIntegrationTests {
             producer.send(toRecord("transactional", 0, "committed"));
             producer.commitTransaction();
 
-            await().atMost(PATIENCE).until(() -> isRecorded(receiver, "committed"));
-            await().atMost(PATIENCE)
-                    .until(() -> committed("markers").get(partition).offset() == 2);
+            await().until(() -> isRecorded(receiver, "committed"));
+            await().until(() -> committed("markers").get(partition).offset() == 2);
         }
     }
 
@@ -287,10 +282,10 @@ class TopicProblemIntegrationTests {
         String old = send("grouped", 1);
         try (RunningReceiver receiver =
                 start(OnH2.Database.newDatabase(), topic, setting, "spring.application.name=warehouse")) {
-            await().atMost(PATIENCE).until(() -> !committed(group).isEmpty());
+            await().until(() -> !committed(group).isEmpty());
             String next = send("grouped", 1);
 
-            await().atMost(PATIENCE).until(() -> isRecorded(receiver, next));
+            await().until(() -> isRecorded(receiver, next));
             assertThat(isRecorded(receiver, old)).isEqualTo(!setting.endsWith("latest"));
         }
     }
@@ -325,8 +320,7 @@ class TopicProblemIntegrationTests {
         try (RunningReceiver receiver =
                 start(database, "topics.whole.group=first", "topics.grouped.group=first", "topics.grouped.shard=1/2")) {
             receiver.runTasksOf("TopicReaderManager");
-            await().atMost(PATIENCE)
-                    .until(() -> !committed("first-shard-1-of-2").isEmpty());
+            await().until(() -> !committed("first-shard-1-of-2").isEmpty());
         }
 
         assertThatThrownBy(() -> start(database, "topics.whole.shard=1/2").close())
@@ -343,7 +337,7 @@ class TopicProblemIntegrationTests {
         try (RunningReceiver receiver =
                 start(PostgresServer.newDatabase(), "topics.growing.group=growing", "topics.growing.shard=1/2")) {
             String before = send("growing", 0);
-            await().atMost(PATIENCE).until(() -> isRecorded(receiver, before));
+            await().until(() -> isRecorded(receiver, before));
 
             admin.createPartitions(Map.of("growing", NewPartitions.increaseTo(3)))
                     .all()
@@ -365,7 +359,7 @@ class TopicProblemIntegrationTests {
         var partition = new TopicPartition("taken", 0);
         try (RunningReceiver first = start(PostgresServer.newDatabase(), shard)) {
             String id = send("taken", 0);
-            await().atMost(PATIENCE).until(() -> isRecorded(first, id));
+            await().until(() -> isRecorded(first, id));
         }
         String waiting = send("taken", 0);
 
@@ -405,7 +399,7 @@ class TopicProblemIntegrationTests {
 
     /** Checks the topics again and again, so that the test need not wait for the periodic check. */
     private static void awaitChecked(RunningReceiver receiver, Callable<Boolean> condition) {
-        await().atMost(PATIENCE).pollInterval(Duration.ofSeconds(1)).until(() -> {
+        await().pollInterval(Duration.ofSeconds(1)).until(() -> {
             receiver.runTasksOf("TopicReaderManager");
             return condition.call();
         });
@@ -458,7 +452,7 @@ class TopicProblemIntegrationTests {
 
     /** Sends a new event, and returns its id. */
     private static String send(String topic, int partition) {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         records.send(toRecord(topic, partition, id));
         records.flush();
         return id;
@@ -466,8 +460,8 @@ class TopicProblemIntegrationTests {
 
     private static ProducerRecord<byte[], byte[]> toRecord(String topic, int partition, String id) {
         var record = new ProducerRecord<byte[], byte[]>(
-                topic, partition, null, Receiver.data(1, "paid").getBytes(UTF_8));
-        Receiver.headers(id)
+                topic, partition, null, ReceiverClient.data(1, "paid").getBytes(UTF_8));
+        ReceiverClient.headers(id)
                 .forEach((name, value) -> record.headers().add(name.replace("ce-", "ce_"), value.getBytes(UTF_8)));
         return record;
     }

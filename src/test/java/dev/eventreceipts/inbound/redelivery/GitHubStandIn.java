@@ -3,8 +3,8 @@ package dev.eventreceipts.inbound.redelivery;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.WebServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.net.URI;
 import java.security.GeneralSecurityException;
@@ -65,7 +65,7 @@ public final class GitHubStandIn implements AutoCloseable {
     private final List<Delivery> deliveries = new CopyOnWriteArrayList<>();
     private final List<Exchange> exchanges = new CopyOnWriteArrayList<>();
 
-    private volatile @Nullable Receiver receiver;
+    private volatile @Nullable ReceiverClient receiver;
     private volatile String secret = SECRET;
     private volatile int maxPageSize = 100;
     private volatile Function<Request, @Nullable Response> override = request -> null;
@@ -90,7 +90,7 @@ public final class GitHubStandIn implements AutoCloseable {
     }
 
     /** @param receiver null for an outage, in which deliveries get no response */
-    public void deliverTo(@Nullable Receiver receiver) {
+    public void deliverTo(@Nullable ReceiverClient receiver) {
         this.receiver = receiver;
     }
 
@@ -152,7 +152,7 @@ public final class GitHubStandIn implements AutoCloseable {
                 event.name,
                 "X-Hub-Signature-256",
                 "sha256=" + sign(event.body));
-        Receiver target = receiver;
+        ReceiverClient target = receiver;
         int status;
         try {
             status = target == null

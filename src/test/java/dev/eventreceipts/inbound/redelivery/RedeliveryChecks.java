@@ -2,8 +2,8 @@ package dev.eventreceipts.inbound.redelivery;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.traffic.ProducerActivity;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
+import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.operations.compatibility.CompatibilityReport.Result;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -156,19 +157,14 @@ class ComparisonTests {
 
     private static ValidEvent event(String id, int schemaVersion, String data) {
         JsonNode json = JsonMapper.shared().readTree(data);
-        return new ValidEvent(
-                id,
-                "urn:shop",
-                "order",
-                "s",
-                null,
-                null,
-                null,
-                Map.of(),
-                new byte[0],
-                json,
-                JsonNodeFactory.instance.numberNode(schemaVersion),
-                false,
-                null);
+        return new EventBuilder()
+                .id(id)
+                .source("urn:shop")
+                .type("order")
+                .subject("s")
+                .data(new byte[0])
+                .json(json)
+                .schemaVersion(JsonNodeFactory.instance.numberNode(schemaVersion))
+                .build();
     }
 }

@@ -3,11 +3,11 @@ package dev.eventreceipts.operations.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import java.time.Duration;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -50,13 +50,13 @@ class CompatibilityIntegrationTests {
         @LocalServerPort
         private int port;
 
-        private Receiver receiver;
+        private ReceiverClient receiver;
         private String source;
 
         @BeforeEach
         void deliver() {
-            receiver = new Receiver(port);
-            source = "urn:checkout:" + Receiver.newId();
+            receiver = new ReceiverClient(port);
+            source = "urn:checkout:" + ReceiverClient.newId();
             deliver(1, "status");
             deliver(2, "status");
             deliver(3, "state");
@@ -64,8 +64,7 @@ class CompatibilityIntegrationTests {
         }
 
         private void deliver(int schemaVersion, String field) {
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
-            headers.put("ce-source", source);
+            Map<String, String> headers = EventBuilder.order().source(source).headers();
             String data = "{\"schemaVersion\":%d,\"orderId\":\"o\",\"%s\":\"paid\"}".formatted(schemaVersion, field);
             assertThat(receiver.post("/events", headers, data).status()).isEqualTo(schemaVersion >= 3 ? 422 : 201);
         }
@@ -103,11 +102,8 @@ class CompatibilityIntegrationTests {
             String batch = IntStream.range(0, 1_000)
                     .mapToObj(n -> event.formatted(n, source))
                     .collect(Collectors.joining(",", "[", "]"));
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> receiver.post(
-                                            "/events",
-                                            Map.of("Content-Type", "application/cloudevents-batch+json"),
-                                            batch)
+            await().until(() ->
+                    receiver.post("/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch)
                                     .status()
                             == 422);
 

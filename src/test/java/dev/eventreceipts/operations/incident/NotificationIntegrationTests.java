@@ -5,14 +5,15 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Project;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.detection.IncidentDetector;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.traffic.ProducerActivity;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.operations.replay.RejectionResolver;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
@@ -23,7 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.http.HttpHeaders;
 import org.springframework.util.StringUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -66,7 +65,7 @@ class NotificationIntegrationTests {
     private static Path contracts;
     private static RunningReceiver first;
     private static RunningReceiver second;
-    private static Receiver ada;
+    private static ReceiverClient ada;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
@@ -210,7 +209,7 @@ class NotificationIntegrationTests {
     @Test
     void producerThatNeverSentAnythingIsSilentUntilEvenARejectedEventComes() {
         String title = "till has sent nothing for more than 1d";
-        second.client().as("Bearer wrong").binary(Receiver.newId(), "{}");
+        second.client().as("Bearer wrong").binary(ReceiverClient.newId(), "{}");
         eventually(() -> {
             backdate("producer", "created_at", "name = 'till'");
             assertThat(ada.get("/incidents").text())
@@ -219,7 +218,7 @@ class NotificationIntegrationTests {
 
         assertThat(second.client()
                         .as("Bearer till-token")
-                        .binary(Receiver.newId(), "{}")
+                        .binary(ReceiverClient.newId(), "{}")
                         .status())
                 .isEqualTo(403);
 
@@ -286,12 +285,14 @@ class NotificationIntegrationTests {
 
     @Test
     void noSenderCanForgeANotification() {
-        Map<String, String> headers = Receiver.headers(Receiver.newId());
-        headers.putAll(Map.of("ce-type", Notifier.OPENED, "ce-source", "urn:checkout:shop:1"));
+        Map<String, String> headers = EventBuilder.order()
+                .type(Notifier.OPENED)
+                .source("urn:checkout:shop:1")
+                .headers();
 
         assertThat(second.client()
                         .as("Bearer shop-token")
-                        .post("/events", headers, Receiver.data(1, "paid"))
+                        .post("/events", headers, ReceiverClient.data(1, "paid"))
                         .reason())
                 .isEqualTo("type-not-in-contract");
         assertThat(send(Notifier.CLOSED).reason()).isEqualTo("type-not-in-contract");
@@ -446,12 +447,11 @@ class NotificationIntegrationTests {
 
         assertThat(ada.get(page.replace("/console", "")).at("/count")).isEqualTo("10");
         String dismiss = page.replace("/console", "") + "/dismiss";
-        var json = Map.of("Content-Type", "application/json");
-        assertThat(ada.post(dismiss, json, "{}").status()).isEqualTo(400);
-        assertThat(ada.post(dismiss, json, "{\"reason\":\"outdated\",\"count\":7}")
+        assertThat(ada.postJson(dismiss, "{}").status()).isEqualTo(400);
+        assertThat(ada.postJson(dismiss, "{\"reason\":\"outdated\",\"count\":7}")
                         .status())
                 .isEqualTo(400);
-        assertThat(ada.post(dismiss, json, "{\"reason\":\"redelivered\",\"count\":10}")
+        assertThat(ada.postJson(dismiss, "{\"reason\":\"redelivered\",\"count\":10}")
                         .status())
                 .isEqualTo(200);
 
@@ -625,7 +625,7 @@ class NotificationIntegrationTests {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             checkForChanges();
             assertion.run();
         });
@@ -660,7 +660,7 @@ class NotificationIntegrationTests {
     }
 
     private static Response send(String type) {
-        return post(TOKEN, "{\"id\":\"%s\",\"type\":\"%s\"}".formatted(Receiver.newId(), type));
+        return post(TOKEN, "{\"id\":\"%s\",\"type\":\"%s\"}".formatted(ReceiverClient.newId(), type));
     }
 
     private static Response post(String token, String body) {
@@ -672,10 +672,10 @@ class NotificationIntegrationTests {
     }
 
     private static void decide(String path) {
-        ada.post(path, Map.of("Content-Type", "application/json"), "{\"reason\":\"test\"}");
+        ada.postJson(path, "{\"reason\":\"test\"}");
     }
 
-    private static Receiver asAda(RunningReceiver running) {
-        return running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", null));
+    private static ReceiverClient asAda(RunningReceiver running) {
+        return running.client().asOperator("ada");
     }
 }

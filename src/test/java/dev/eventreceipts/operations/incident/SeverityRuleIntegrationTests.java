@@ -4,20 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.EventHandler;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
+import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.traffic.Traffic;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.support.GenericApplicationContext;
@@ -30,61 +41,163 @@ class SeverityRuleIntegrationTests {
     private static final String INVALID = "\"none\"";
     private static final String FILTERED = "0";
 
-    private RunningReceiver running;
-
-    @Test
-    void onlyFailuresInARowAreCritical(@TempDir Path contracts) throws IOException {
-        checkRule(PostgresServer.newDatabase(), contracts);
-    }
-
-    @Test
-    void onlyFailuresInARowAreCriticalOnH2(@TempDir Path contracts, @TempDir Path data) throws IOException {
-        checkRule("jdbc:h2:file:" + data.resolve("h2") + ";WRITE_DELAY=0", contracts);
-    }
-
-    private void checkRule(String database, Path contracts) throws IOException {
-        String contract =
-                "{ id: %1$s, types: [%1$s], when: ['/status!=0'], reads: [{ field: status, type: integer }]%2$s }";
-        Map<String, String> consumers = Map.of(
-                "plain", "",
-                "retried", ", deliver-to: shared",
-                "neighbour", ", deliver-to: shared",
-                "ordered", ", deliver-to: queue, order: { key: subject, mode: strict }");
-        for (var each : consumers.entrySet()) {
-            Files.writeString(
-                    contracts.resolve(each.getKey() + ".yaml"), contract.formatted(each.getKey(), each.getValue()));
+    @Nested
+    class OnPostgresTests extends Cases {
+        @Override
+        String newDatabase() {
+            return PostgresServer.newDatabase();
         }
-        try (var target = new WebServer(request -> {
-                    request.sendResponseHeaders(
-                            JsonMapper.shared()
-                                    .readTree(request.getRequestBody())
-                                    .path("status")
-                                    .asInt(),
-                            -1);
-                    request.close();
-                });
-                var receiver = RunningReceiver.start(
-                        database,
-                        "--event-receipts.contracts=" + contracts,
-                        "--event-receipts.targets.shared.url=" + target.url(),
-                        "--event-receipts.targets.shared.idempotent=true",
-                        "--event-receipts.targets.queue.url=" + target.url(),
-                        "--event-receipts.targets.queue.idempotent=true")) {
-            running = receiver;
-            poisonEventsAmongGoodOnesAreAWarning();
-            redeliveriesOfOneEventAreAWarning();
-            filteredEventsAndDuplicatesAreNoSuccess();
-            failuresAndRejectionsAddUpWhileAnotherConsumerSucceeds();
-            eventsBehindAFailedOneCount();
-            renamedTypeIsCritical();
+    }
 
-            Files.writeString(contracts.resolve("renamed.yaml"), "{ id: renamed, types: [plain.v2] }");
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() ->
-                            running.client().get("/consumers/renamed/usage").status() == 200);
+    @Nested
+    class OnH2Tests extends Cases {
+        @Override
+        String newDatabase() {
+            return OnH2.Database.newDatabase();
+        }
+    }
+
+    /** The tests share a receiver. Each has its own consumers and targets, so they can run in any order. */
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    abstract static class Cases {
+
+        private final ContractDirectory contracts = new ContractDirectory();
+        private final Set<String> subjectsOfEarlierTests = new HashSet<>();
+        private WebServer target;
+        private RunningReceiver running;
+
+        abstract String newDatabase();
+
+        @BeforeAll
+        void start() throws IOException {
+            String contract =
+                    "{ id: %1$s, types: [%1$s], when: ['/status!=0'], reads: [{ field: status, type: integer }]%2$s }";
+            Map<String, String> consumers = Map.of(
+                    "plain", "",
+                    "poisoned", "",
+                    "redelivered", "",
+                    "filtered", "",
+                    "retried", ", deliver-to: single",
+                    "failing", ", deliver-to: shared",
+                    "neighbour", ", deliver-to: shared",
+                    "ordered", ", deliver-to: queue, order: { key: subject, mode: strict }");
+            consumers.forEach((id, rest) -> contracts.write(id, contract.formatted(id, rest)));
+            target = new WebServer(request -> {
+                int status = JsonMapper.shared()
+                        .readTree(request.getRequestBody())
+                        .path("status")
+                        .asInt();
+                request.sendResponseHeaders(status, -1);
+                request.close();
+            });
+            List<String> settings = new ArrayList<>(List.of("--event-receipts.contracts=" + contracts.path()));
+            for (String name : List.of("single", "shared", "queue")) {
+                settings.add("--event-receipts.targets." + name + ".url=" + target.url());
+                settings.add("--event-receipts.targets." + name + ".idempotent=true");
+            }
+            running = RunningReceiver.start(newDatabase(), settings.toArray(String[]::new));
+        }
+
+        @AfterEach
+        void rememberCriticalSubjects() {
+            subjectsOfEarlierTests.addAll(findCriticalIn(running));
+        }
+
+        @AfterAll
+        void stop() {
+            running.close();
+            target.close();
+        }
+
+        @Test
+        void poisonEventsAmongGoodOnesAreAWarning() {
+            alternateGoodAndInvalid("poisoned");
+            alternateFailingAndGood("retried");
+
+            assertThat(findCritical()).isEmpty();
+        }
+
+        @Test
+        void redeliveriesOfOneEventAreAWarning() {
+            alternateGoodAndInvalid("redelivered");
+            for (int i = 0; i < 6; i++) {
+                send("redelivered", "poison-4", "\"attempt " + i + "\"");
+            }
+            assertThat(findCritical()).isEmpty();
+        }
+
+        @Test
+        void filteredEventsAndDuplicatesAreNoSuccess() {
+            alternateGoodAndInvalid("filtered");
+            for (int i = 0; i < 4; i++) {
+                send("filtered", "rejected-" + i, INVALID);
+                send("filtered", "skipped-" + i, FILTERED);
+                send("filtered", "good-0", "200");
+            }
+            assertThat(findCritical()).containsExactly("filtered");
+        }
+
+        @Test
+        void failuresAndRejectionsAddUpWhileAnotherConsumerSucceeds() {
+            alternateFailingAndGood("failing");
+            assertThat(findCritical()).isEmpty();
+
+            for (String status : List.of(INVALID, "500", "500", INVALID, "500")) {
+                send("failing", ReceiverClient.newId(), status);
+                send("neighbour", ReceiverClient.newId(), "200");
+            }
+            assertThat(findCritical()).containsExactly("failing");
+        }
+
+        @Test
+        void eventsBehindAFailedOneCount() {
+            for (String status : List.of("422", "200", "200", "200", "200")) {
+                assertThat(findCritical()).doesNotContain("ordered");
+                send("ordered", ReceiverClient.newId(), status);
+            }
+            await().untilAsserted(() -> assertThat(findCritical()).containsExactly("ordered"));
+        }
+
+        @Test
+        void renamedTypeIsCritical() {
+            send("plain", "before-the-renaming", "200");
+            for (int i = 0; i < 5; i++) {
+                assertThat(findCritical()).isEmpty();
+                send("plain.v2", ReceiverClient.newId(), "200");
+            }
+            assertThat(findCritical()).hasSize(1);
+
+            contracts.write("renamed", "{ id: renamed, types: [plain.v2] }");
+            await().until(() -> running.client().get("/consumers/renamed/usage").status() == 200);
             assertThat(running.client().get("/consumers/renamed/usage").body().path("items"))
                     .as("a later subscriber has rejected nothing")
                     .isEmpty();
+        }
+
+        /** Ends with one rejection after the last success. */
+        private void alternateGoodAndInvalid(String type) {
+            for (int i = 0; i < 5; i++) {
+                send(type, "good-" + i, "200");
+                send(type, "poison-" + i, INVALID);
+            }
+        }
+
+        /** Ends with a success. */
+        private void alternateFailingAndGood(String type) {
+            for (int i = 0; i < 5; i++) {
+                send(type, "poison-" + i, i == 0 ? "422" : "500");
+                send(type, "good-" + i, "200");
+            }
+        }
+
+        private void send(String type, String id, String status) {
+            sendTo(running, type, type + "-" + id, status);
+        }
+
+        private List<String> findCritical() {
+            return findCriticalIn(running).stream()
+                    .filter(subject -> !subjectsOfEarlierTests.contains(subject))
+                    .toList();
         }
     }
 
@@ -101,74 +214,22 @@ class SeverityRuleIntegrationTests {
             });
         };
         String database = PostgresServer.newDatabase();
-        try (var receiver = RunningReceiver.start(database, handlers, "--event-receipts.contracts=" + contracts)) {
-            running = receiver;
+        try (var running = RunningReceiver.start(database, handlers, "--event-receipts.contracts=" + contracts)) {
             for (int i = 0; i < 5; i++) {
-                send("order", Receiver.newId(), "200");
+                sendTo(running, "order", ReceiverClient.newId(), "200");
             }
-            await().atMost(Duration.ofMinutes(1)).until(() -> !pages.isEmpty());
+            await().until(() -> !pages.isEmpty());
         }
-        try (var receiver = RunningReceiver.start(database, handlers, "--event-receipts.contracts=" + contracts)) {
-            running = receiver;
-            assertThat(findCritical()).containsExactly("orders");
+        try (var running = RunningReceiver.start(database, handlers, "--event-receipts.contracts=" + contracts)) {
+            assertThat(findCriticalIn(running)).containsExactly("orders");
             running.bean(JdbcTemplate.class).update("delete from event_receipts_outbox where target = 'broken'");
-            await().atMost(Duration.ofMinutes(1)).until(() -> pages.contains(Notifier.CLOSED));
+            await().until(() -> pages.contains(Notifier.CLOSED));
             assertThat(pages).containsExactly(Notifier.OPENED, Notifier.CLOSED);
         }
     }
 
-    private void poisonEventsAmongGoodOnesAreAWarning() {
-        for (int i = 0; i < 5; i++) {
-            send("plain", "good-" + i, "200");
-            send("plain", "poison-" + i, INVALID);
-            send("retried", "retried-poison-" + i, i == 0 ? "422" : "500");
-            send("retried", "retried-good-" + i, "200");
-        }
-        assertThat(findCritical()).isEmpty();
-    }
-
-    private void redeliveriesOfOneEventAreAWarning() {
-        for (int i = 0; i < 6; i++) {
-            send("plain", "poison-4", "\"attempt " + i + "\"");
-        }
-        assertThat(findCritical()).isEmpty();
-    }
-
-    private void filteredEventsAndDuplicatesAreNoSuccess() {
-        for (int i = 0; i < 4; i++) {
-            send("plain", "rejected-" + i, INVALID);
-            send("plain", "filtered-" + i, FILTERED);
-            send("plain", "good-0", "200");
-        }
-        assertThat(findCritical()).containsExactly("plain");
-    }
-
-    private void failuresAndRejectionsAddUpWhileAnotherConsumerSucceeds() {
-        for (String status : List.of(INVALID, "500", "500", INVALID, "500")) {
-            send("retried", Receiver.newId(), status);
-            send("neighbour", Receiver.newId(), "200");
-        }
-        assertThat(findCritical()).containsExactlyInAnyOrder("plain", "retried");
-    }
-
-    private void eventsBehindAFailedOneCount() {
-        for (String status : List.of("422", "200", "200", "200", "200")) {
-            assertThat(findCritical()).doesNotContain("ordered");
-            send("ordered", Receiver.newId(), status);
-        }
-        await().untilAsserted(() -> assertThat(findCritical()).contains("ordered"));
-    }
-
-    private void renamedTypeIsCritical() {
-        for (int i = 0; i < 5; i++) {
-            assertThat(findCritical()).hasSize(3);
-            send("plain.v2", Receiver.newId(), "200");
-        }
-        assertThat(findCritical()).hasSize(4);
-    }
-
     /** The subjects of the incidents that will be critical in a minute, if nothing else happens. */
-    private List<String> findCritical() {
+    private static List<String> findCriticalIn(RunningReceiver running) {
         running.bean(Traffic.class).flushAndFind(new Traffic.Filter(null, null, null, null, null, null, null));
         running.bean(IncidentWatcher.class).run();
         List<Incident> open = running.bean(IncidentTable.class).findOpen();
@@ -179,13 +240,11 @@ class SeverityRuleIntegrationTests {
     }
 
     /** Returns after the event's first attempt. */
-    private void send(String type, String id, String status) {
-        Map<String, String> headers = Receiver.headers(id);
-        headers.put("ce-type", type);
+    private static void sendTo(RunningReceiver running, String type, String id, String status) {
+        Map<String, String> headers = EventBuilder.order().id(id).type(type).headers();
         running.client().post("/events", headers, "{\"status\":" + status + "}");
         String untried = "select receipt from event_receipts_outbox where outcome is null and state <> 'waiting'";
-        await().atMost(Duration.ofSeconds(30))
-                .pollDelay(Duration.ZERO)
+        await().pollDelay(Duration.ZERO)
                 .until(() ->
                         running.bean(JdbcTemplate.class).queryForList(untried).isEmpty());
     }

@@ -3,14 +3,14 @@ package dev.eventreceipts.operations.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.ReceiverBean;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.ReceiverBean;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import dev.eventreceipts.support.job.Job;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -48,7 +48,7 @@ abstract class AbstractReplayIntegrationTests {
     @ReceiverBean
     RejectionResolver resolver;
 
-    Receiver receiver;
+    ReceiverClient receiver;
     String source;
 
     @DynamicPropertySource
@@ -62,8 +62,8 @@ abstract class AbstractReplayIntegrationTests {
 
     @BeforeEach
     void begin() {
-        receiver = new Receiver(port);
-        source = Receiver.SOURCE + ":" + UUID.randomUUID();
+        receiver = new ReceiverClient(port);
+        source = ReceiverClient.SOURCE + ":" + UUID.randomUUID();
         CONTRACTS.delete("invoices");
         CONTRACTS.delete("mail");
         acceptVersions(1, 2);
@@ -80,20 +80,19 @@ abstract class AbstractReplayIntegrationTests {
     }
 
     Response deliver(int schemaVersion) {
-        return deliver(Receiver.newId(), Receiver.TYPE, Receiver.data(schemaVersion, "paid"));
+        return deliver(ReceiverClient.newId(), ReceiverClient.TYPE, ReceiverClient.data(schemaVersion, "paid"));
     }
 
     Response deliver(String id, String type, String data) {
-        Map<String, String> headers = Receiver.headers(id);
-        headers.put("ce-source", source);
-        headers.put("ce-type", type);
+        Map<String, String> headers =
+                EventBuilder.order().id(id).source(source).type(type).headers();
         return receiver.post("/events", headers, data);
     }
 
     /** The events have the ids 0, 1 and so on. */
     void deliverBatch(int events, int schemaVersion) {
         List<String> batch = IntStream.range(0, events)
-                .mapToObj(number -> json(Integer.toString(number), Receiver.data(schemaVersion, "paid")))
+                .mapToObj(number -> json(Integer.toString(number), ReceiverClient.data(schemaVersion, "paid")))
                 .toList();
         Map<String, String> headers = Map.of("Content-Type", "application/cloudevents-batch+json");
         assertThat(receiver.post("/events", headers, batch.toString()).body().path("items"))
@@ -103,7 +102,7 @@ abstract class AbstractReplayIntegrationTests {
     String json(String id, String data) {
         String template = """
                     {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"order-104","data":%s}""";
-        return template.formatted(id, source, Receiver.TYPE, data);
+        return template.formatted(id, source, ReceiverClient.TYPE, data);
     }
 
     Job dismissAll(String reason) {
@@ -130,7 +129,7 @@ abstract class AbstractReplayIntegrationTests {
     }
 
     static void writeContract(String consumer, int... versions) {
-        writeContract(consumer, Receiver.TYPE, versions);
+        writeContract(consumer, ReceiverClient.TYPE, versions);
     }
 
     static void writeContract(String consumer, String type, int... versions) {
@@ -157,11 +156,10 @@ abstract class AbstractReplayIntegrationTests {
 
     JsonNode awaitState(String replay, String state) {
         Predicate<JsonNode> reached = job -> job.path("state").stringValue().equals(state);
-        return await().atMost(Duration.ofSeconds(60))
-                .until(() -> receiver.get(replay).body(), reached);
+        return await().until(() -> receiver.get(replay).body(), reached);
     }
 
     Response act(String path, String body) {
-        return receiver.post(path, JSON, body);
+        return receiver.postJson(path, body);
     }
 }

@@ -2,10 +2,10 @@ package dev.eventreceipts.operations.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.support.job.Job;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -42,12 +42,13 @@ class DismissalIntegrationTests {
 
         @Test
         void newRejectionOpensADismissedRejectionAgain() {
-            String id = Receiver.newId();
-            String rejection = receiver.binary(id, Receiver.data(3, "paid")).at("/rejection");
+            String id = ReceiverClient.newId();
+            String rejection =
+                    receiver.binary(id, ReceiverClient.data(3, "paid")).at("/rejection");
             assertThat(act(rejection + "/dismiss", "{\"reason\":\"a test\"}").at("/resolution"))
                     .isEqualTo("dismissed");
 
-            receiver.binary(id, Receiver.data(3, "paid"));
+            receiver.binary(id, ReceiverClient.data(3, "paid"));
 
             assertThat(receiver.get(rejection).at("/resolution")).isEqualTo("open");
             assertThat(receiver.get(rejection).at("/closedAt")).isEmpty();

@@ -2,12 +2,12 @@ package dev.eventreceipts.operations.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.ReceiverBean;
 import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverBean;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -78,14 +78,14 @@ class EventReplayIntegrationTests {
         void oneReplayCoversEveryEventThatTheConsumerHasNotProcessed() {
             declare("mail", "types: [order.shipped, order.returned], " + READS_STATUS);
             declare("invoices", "types: [order.paid], when: [/status=paid], deliver-to: nowhere");
-            deliver("processed", "order.paid", Receiver.data(1, "paid"));
-            deliver("filtered", "order.paid", Receiver.data(1, "sent"));
-            deliver("still-filtered", "order.paid", Receiver.data(1, "test"));
-            deliver("unhandled", "order.cancelled", Receiver.data(1, "paid"));
-            deliver("rejected", "order.paid", Receiver.data(2, "paid"));
-            deliver("recorded-for-other", "order.shipped", Receiver.data(1, "paid"));
-            deliver("rejected-by-other", "order.returned", Receiver.data(2, "paid"));
-            deliver("still-rejected", "order.paid", Receiver.data(3, "paid"));
+            deliver("processed", "order.paid", ReceiverClient.data(1, "paid"));
+            deliver("filtered", "order.paid", ReceiverClient.data(1, "sent"));
+            deliver("still-filtered", "order.paid", ReceiverClient.data(1, "test"));
+            deliver("unhandled", "order.cancelled", ReceiverClient.data(1, "paid"));
+            deliver("rejected", "order.paid", ReceiverClient.data(2, "paid"));
+            deliver("recorded-for-other", "order.shipped", ReceiverClient.data(1, "paid"));
+            deliver("rejected-by-other", "order.returned", ReceiverClient.data(2, "paid"));
+            deliver("still-rejected", "order.paid", ReceiverClient.data(3, "paid"));
             declare("invoices", "types: [order.*], when: [/status!=test], versions: [1, 2], deliver-to: nowhere");
             declare("mail", "types: [order.shipped, order.returned], versions: [1, 2], " + READS_STATUS);
             String expected = "{\"effect-recorded\":5,\"schema-version-not-accepted\":1}";
@@ -114,8 +114,8 @@ class EventReplayIntegrationTests {
         @Test
         void periodRefersToTheArrivalEvenIfAnotherReplayHasRecordedTheEventSince() {
             List<String> arrivals = Stream.of("before", "within", "after")
-                    .map(id ->
-                            deliver(id, "order.paid", Receiver.data(1, "paid")).at("/rejection"))
+                    .map(id -> deliver(id, "order.paid", ReceiverClient.data(1, "paid"))
+                            .at("/rejection"))
                     .map(rejection -> receiver.get(rejection).at("/firstSeenAt"))
                     .toList();
             declare("mail", "types: [order.paid]");
@@ -130,10 +130,10 @@ class EventReplayIntegrationTests {
 
         @Test
         void dismissedEventIsNotReplayedAlthoughAnotherConsumerHasRecordedIt() {
-            declare("invoices", "types: [%s]".formatted(Receiver.TYPE));
+            declare("invoices", "types: [%s]".formatted(ReceiverClient.TYPE));
             deliver(2);
             dismissAll("booked by hand");
-            declare("invoices", "types: [%s], versions: [2]".formatted(Receiver.TYPE));
+            declare("invoices", "types: [%s], versions: [2]".formatted(ReceiverClient.TYPE));
 
             assertThat(replay("invoices", "")).isEqualTo("{}");
         }
@@ -151,7 +151,7 @@ class EventReplayIntegrationTests {
 
         @Test
         void countThatHasStoppedIsALowerBound(@ReceiverBean ReplayJobKind steps) {
-            String large = Receiver.data(1, "x".repeat(60_000));
+            String large = ReceiverClient.data(1, "x".repeat(60_000));
             IntStream.range(0, 12).forEach(i -> deliver("e" + i, "order.late", large));
             declare("invoices", "types: [order.late]");
 
@@ -234,7 +234,7 @@ class EventReplayIntegrationTests {
         void recordedEventThatTheConsumerRejectsIsStoredOnce() {
             String deepest =
                     "{\"schemaVersion\":1,\"status\":\"paid\",\"a\":%s%s}".formatted("[".repeat(63), "]".repeat(63));
-            assertThat(deliver("deep", Receiver.TYPE, deepest).status()).isEqualTo(201);
+            assertThat(deliver("deep", ReceiverClient.TYPE, deepest).status()).isEqualTo(201);
             writeContract("invoices", 2);
             acceptVersions(1);
             String body = "{\"events\":{\"consumer\":\"invoices\",\"source\":\"%s\"}}".formatted(source);
@@ -273,10 +273,10 @@ class EventReplayIntegrationTests {
 
         @Test
         void correctedEventLeavesNoOpenRejection() {
-            String strict = "types: [%s], versions: [1]".formatted(Receiver.TYPE);
+            String strict = "types: [%s], versions: [1]".formatted(ReceiverClient.TYPE);
             declare("invoices", strict);
-            deliver("a", Receiver.TYPE, Receiver.data(2, "paid"));
-            deliver("a", Receiver.TYPE, Receiver.data(1, "paid"));
+            deliver("a", ReceiverClient.TYPE, ReceiverClient.data(2, "paid"));
+            deliver("a", ReceiverClient.TYPE, ReceiverClient.data(1, "paid"));
             resolver.run();
             declare("mail", strict);
 
@@ -292,7 +292,7 @@ class EventReplayIntegrationTests {
             deliverAttempt("a", "paid", 1);
             String conflictAt = receiver.get(deliverAttempt("a", "lost", 1).at("/rejection"))
                     .at("/firstSeenAt");
-            declare("mail", "types: [%s]".formatted(Receiver.TYPE));
+            declare("mail", "types: [%s]".formatted(ReceiverClient.TYPE));
 
             assertThat(replay("mail", ",\"from\":\"%s\"".formatted(conflictAt))).isEqualTo("{}");
         }
@@ -301,7 +301,7 @@ class EventReplayIntegrationTests {
         void replayedConflictDoesNotTakeTheIdOfTheEventFromALaterConsumer() {
             deliverAttempt("a", "paid", 1);
             String conflict = deliverAttempt("a", "lost", 1).at("/rejection");
-            declare("mail", "types: [%s], %s".formatted(Receiver.TYPE, READS_STATUS));
+            declare("mail", "types: [%s], %s".formatted(ReceiverClient.TYPE, READS_STATUS));
 
             assertThat(act(conflict + "/replay", "{}").reason()).isEqualTo("identity-conflict");
             awaitState(start("{\"rejections\":%s}".formatted(ofThisTest())), "finished");
@@ -323,11 +323,11 @@ class EventReplayIntegrationTests {
         /** Like a provider's retry, each attempt differs in a field that nobody reads. */
         private Response deliverAttempt(String id, String status, int attempt) {
             String data = "{\"schemaVersion\":1,\"status\":\"%s\",\"attempt\":%d}";
-            return deliver(id, Receiver.TYPE, data.formatted(status, attempt));
+            return deliver(id, ReceiverClient.TYPE, data.formatted(status, attempt));
         }
 
         private void changeOrders(String keys) {
-            declare("orders", "types: [%s], deliver-to: nowhere, %s".formatted(Receiver.TYPE, keys));
+            declare("orders", "types: [%s], deliver-to: nowhere, %s".formatted(ReceiverClient.TYPE, keys));
         }
 
         private void declare(String consumer, String keys) {

@@ -2,12 +2,12 @@ package dev.eventreceipts.operations.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.Together;
 import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.Together;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Nested;
@@ -88,7 +88,8 @@ class RejectionReplayIntegrationTests {
         @Test
         void consumerThatRejectsAReplayedEventGetsARejectionOfItsOwn() {
             String type = "new." + UUID.randomUUID();
-            String rejection = deliver("a", type, Receiver.data(1, "paid")).at("/rejection");
+            String rejection =
+                    deliver("a", type, ReceiverClient.data(1, "paid")).at("/rejection");
             writeContract("invoices", type, 2);
             writeContract("orders", type, 1);
             ContractDirectory.reload(contracts);
@@ -150,11 +151,11 @@ class RejectionReplayIntegrationTests {
 
         @Test
         void replayOfACorrectedEventIsAnsweredLikeItsDelivery() {
-            String rejection =
-                    deliver("a", Receiver.TYPE, Receiver.data(3, "paid")).at("/rejection");
+            String rejection = deliver("a", ReceiverClient.TYPE, ReceiverClient.data(3, "paid"))
+                    .at("/rejection");
 
             synchronized (resolver) { // prevents the resolver from closing the rejection first
-                deliver("a", Receiver.TYPE, Receiver.data(1, "paid"));
+                deliver("a", ReceiverClient.TYPE, ReceiverClient.data(1, "paid"));
 
                 assertThat(act(rejection + "/replay", "").line())
                         .isEqualTo("422 contract-update-required schema-version-not-accepted");

@@ -3,12 +3,12 @@ package dev.eventreceipts.operations.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.ReceiverBean;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverBean;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -40,16 +40,16 @@ class RejectionResolverIntegrationTests {
 
         @Test
         void correctedEventResolvesItsRejectionsButNoLaterConflict() {
-            String rejected =
-                    deliver("a", Receiver.TYPE, Receiver.data(3, "paid")).at("/rejection");
-            String invalid = deliver("a", Receiver.TYPE, "{}").at("/rejection");
+            String rejected = deliver("a", ReceiverClient.TYPE, ReceiverClient.data(3, "paid"))
+                    .at("/rejection");
+            String invalid = deliver("a", ReceiverClient.TYPE, "{}").at("/rejection");
             resolver.run();
             assertThat(openRejections()).hasSize(2);
 
-            String receipt =
-                    deliver("a", Receiver.TYPE, Receiver.data(1, "paid")).at("/receipts/0/href");
-            String conflict =
-                    deliver("a", Receiver.TYPE, Receiver.data(1, "lost")).at("/rejection");
+            String receipt = deliver("a", ReceiverClient.TYPE, ReceiverClient.data(1, "paid"))
+                    .at("/receipts/0/href");
+            String conflict = deliver("a", ReceiverClient.TYPE, ReceiverClient.data(1, "lost"))
+                    .at("/rejection");
 
             awaitOpenRejections(conflict);
             assertThat(receiver.get(rejected).at("/receipts/0")).isEqualTo(receipt);
@@ -60,13 +60,14 @@ class RejectionResolverIntegrationTests {
         void eventOfAnotherTypeWithTheSameIdIsNoCorrection() {
             writeContract("orders", "order.*", 1);
             ContractDirectory.reload(contracts);
-            String rejected =
-                    deliver("104", "order.created", Receiver.data(3, "new")).at("/rejection");
+            String rejected = deliver("104", "order.created", ReceiverClient.data(3, "new"))
+                    .at("/rejection");
             String invalid = deliver("104", "order.created", "{").at("/rejection");
-            String unknownType =
-                    deliver("104", "invoice.sent", Receiver.data(1, "new")).at("/rejection");
+            String unknownType = deliver("104", "invoice.sent", ReceiverClient.data(1, "new"))
+                    .at("/rejection");
 
-            assertThat(deliver("104", "order.shipped", Receiver.data(1, "sent")).status())
+            assertThat(deliver("104", "order.shipped", ReceiverClient.data(1, "sent"))
+                            .status())
                     .isEqualTo(201);
             resolver.run();
 
@@ -79,9 +80,9 @@ class RejectionResolverIntegrationTests {
 
         @Test
         void dismissedEventDoesNotKeepAnEventOfAnotherTypeFromAReplay() {
-            deliver("104", Receiver.TYPE, Receiver.data(3, "new"));
+            deliver("104", ReceiverClient.TYPE, ReceiverClient.data(3, "new"));
             dismissAll("not needed");
-            deliver("104", "order.shipped", Receiver.data(1, "sent"));
+            deliver("104", "order.shipped", ReceiverClient.data(1, "sent"));
             writeContract("orders", "order.shipped", 1);
             ContractDirectory.reload(contracts);
 
@@ -96,19 +97,19 @@ class RejectionResolverIntegrationTests {
         @ParameterizedTest
         @ValueSource(strings = {"application/cloudevents-batch+json", "application/json"})
         void invalidBatchStaysOpenUntilEachOfItsEventsIsRecorded(String contentType) {
-            String batch = List.of(json("bad", "{}"), json("good", Receiver.data(1, "paid")))
+            String batch = List.of(json("bad", "{}"), json("good", ReceiverClient.data(1, "paid")))
                     .toString();
             String rejection = receiver.post("/events", Map.of("Content-Type", contentType), batch)
                     .at("/rejection");
 
-            deliver("bad", Receiver.TYPE, Receiver.data(1, "paid"));
+            deliver("bad", ReceiverClient.TYPE, ReceiverClient.data(1, "paid"));
             resolver.run();
             resolver.run(); // the first run may have begun behind it
 
             assertThat(receiver.get(rejection).at("/resolution")).isEqualTo("open");
             assertThat(act(rejection + "/replay", "").status()).isEqualTo(400);
 
-            deliver("good", Receiver.TYPE, Receiver.data(1, "paid"));
+            deliver("good", ReceiverClient.TYPE, ReceiverClient.data(1, "paid"));
 
             awaitOpenRejections();
             assertThat(receiver.get(rejection).body().path("receipts")).hasSize(2);
@@ -117,17 +118,17 @@ class RejectionResolverIntegrationTests {
         @Test
         void batchesWithTheSameMissingEventAllStayOpen() {
             for (String badData : List.of("{}", "[]")) {
-                List<String> batch = List.of(json("good", Receiver.data(1, "paid")), json("bad", badData));
+                List<String> batch = List.of(json("good", ReceiverClient.data(1, "paid")), json("bad", badData));
                 receiver.post(
                         "/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch.toString());
             }
 
-            deliver("bad", Receiver.TYPE, Receiver.data(1, "paid"));
+            deliver("bad", ReceiverClient.TYPE, ReceiverClient.data(1, "paid"));
             resolver.run();
             resolver.run(); // the first run may have begun behind them
 
             assertThat(openRejections()).hasSize(2);
-            deliver("good", Receiver.TYPE, Receiver.data(1, "paid"));
+            deliver("good", ReceiverClient.TYPE, ReceiverClient.data(1, "paid"));
             awaitOpenRejections();
         }
 
@@ -152,11 +153,11 @@ class RejectionResolverIntegrationTests {
         void receiptOfAnotherConsumerDoesNotResolveAnInputThatHasBecomeInvalid() {
             writeContract("mail", 2);
             acceptVersions(1);
-            deliver("a", Receiver.TYPE, Receiver.data(3, "paid"));
+            deliver("a", ReceiverClient.TYPE, ReceiverClient.data(3, "paid"));
             String rejection = openRejections("&consumer=orders").at("/0/href").stringValue();
             jdbc.update("update event_receipts_rejection set body = ? where source = ?", new byte[] {'{', '}'}, source);
 
-            deliver("a", Receiver.TYPE, Receiver.data(2, "paid"));
+            deliver("a", ReceiverClient.TYPE, ReceiverClient.data(2, "paid"));
 
             assertThat(act(rejection + "/replay", "").status()).isEqualTo(400);
             assertThat(receiver.get(rejection).at("/resolution")).isEqualTo("open");

@@ -3,11 +3,11 @@ package dev.eventreceipts.operations.replay;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -25,7 +25,7 @@ class RemovedProducerIntegrationTests {
         String batch;
         String valid;
         try (RunningReceiver before = start("till", true)) {
-            Receiver till = before.client().as("Bearer till");
+            ReceiverClient till = before.client().as("Bearer till");
             // The first event lacks its subject, so the batch is stored before the source of the second one is checked.
             String events = List.of(event("1", "urn:till", "paid", null), event("2", "urn:bank", "paid", "s"))
                     .toString();

@@ -3,21 +3,20 @@ package dev.eventreceipts.operations.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.operations.retention.ManualRetention;
 import dev.eventreceipts.operations.retention.RetentionLimits;
 import dev.eventreceipts.support.database.Database;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
@@ -34,15 +33,13 @@ import org.springframework.jdbc.core.JdbcTemplate;
  */
 class ReplayAfterRetentionIntegrationTests {
 
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
-
     private static final ContractDirectory contracts = new ContractDirectory();
 
     private static WebServer target;
     private static RunningReceiver running;
-    private static Receiver receiver;
+    private static ReceiverClient receiver;
 
-    private final String id = Receiver.newId();
+    private final String id = ReceiverClient.newId();
 
     @BeforeAll
     static void start() throws IOException {
@@ -80,12 +77,12 @@ class ReplayAfterRetentionIntegrationTests {
 
     @Test
     void replayedRejectionAddsNoMessage() {
-        receiver.binary(id, Receiver.data(1, "paid"));
-        String rejection = receiver.binary(id, Receiver.data(2, "paid")).at("/rejection");
+        receiver.binary(id, ReceiverClient.data(1, "paid"));
+        String rejection = receiver.binary(id, ReceiverClient.data(2, "paid")).at("/rejection");
         ManualRetention.removeAll(running, false);
         changeContract("mail", "versions: [1, 2]\ndeliver-to: new");
 
-        Response replayed = receiver.post(rejection + "/replay", JSON, "{}");
+        Response replayed = receiver.postJson(rejection + "/replay", "{}");
 
         assertThat(replayed.line()).isEqualTo("200 duplicate-or-replay-suppressed");
         assertThat(receiver.get(rejection).at("/resolution")).isEqualTo("resolved");
@@ -95,15 +92,15 @@ class ReplayAfterRetentionIntegrationTests {
     @Test
     void replayedEventStaysWithTheTargetThatHasConfirmedIt() {
         changeContract("mail", "versions: [1]\ndeliver-to: old");
-        String message =
-                "/messages/" + receiver.binary(id, Receiver.data(1, "paid")).at("/receipts/0/id");
+        String message = "/messages/"
+                + receiver.binary(id, ReceiverClient.data(1, "paid")).at("/receipts/0/id");
         await().until(() -> receiver.get(message).at("/outcome").equals("delivered"));
         ManualRetention.removeAll(running, false);
         changeContract("billing", "versions: [1]");
-        assertThat(receiver.binary(id, Receiver.data(1, "paid")).line()).isEqualTo("201 effect-recorded");
+        assertThat(receiver.binary(id, ReceiverClient.data(1, "paid")).line()).isEqualTo("201 effect-recorded");
         changeContract("mail", "versions: [1]\ndeliver-to: new");
 
-        String replay = receiver.post("/replays", JSON, "{\"events\":{\"consumer\":\"mail\"}}")
+        String replay = receiver.postJson("/replays", "{\"events\":{\"consumer\":\"mail\"}}")
                 .at("/href");
         await().until(() -> receiver.get(replay).state().equals("finished"));
 
@@ -114,14 +111,14 @@ class ReplayAfterRetentionIntegrationTests {
     @Test
     void eventThatHasOutlivedTheConsumersReceiptIsNotReplayed() {
         changeContract("billing", "versions: [2]");
-        String rejection = receiver.binary(id, Receiver.data(1, "paid")).at("/rejection");
+        String rejection = receiver.binary(id, ReceiverClient.data(1, "paid")).at("/rejection");
         ManualRetention.removeAll(running, true);
         running.bean(JdbcTemplate.class)
                 .update("update event_receipts_rejection set first_seen_at = now() - interval '100 days'");
         changeContract("billing", "versions: [1]");
-        assertThat(receiver.post(rejection + "/replay", JSON, "{}").status()).isEqualTo(201);
+        assertThat(receiver.postJson(rejection + "/replay", "{}").status()).isEqualTo(201);
 
-        Response preview = receiver.post("/replays/preview", JSON, "{\"events\":{\"consumer\":\"mail\"}}");
+        Response preview = receiver.postJson("/replays/preview", "{\"events\":{\"consumer\":\"mail\"}}");
 
         assertThat(preview.at("/total")).isEqualTo("0");
     }
@@ -131,7 +128,7 @@ class ReplayAfterRetentionIntegrationTests {
     @ValueSource(booleans = {false, true})
     void retentionLeavesTheEventThatAReplayIsSharing(boolean expiresReceipts) {
         changeContract("billing", "versions: [2]");
-        receiver.binary(id, Receiver.data(1, "paid"));
+        receiver.binary(id, ReceiverClient.data(1, "paid"));
         UUID rejection = UUID.fromString(receiver.get("/rejections").at("/items/0/id"));
         changeContract("billing", "versions: [1]\ndeliver-to: new");
         Duration day = Duration.ofDays(1);
@@ -151,16 +148,16 @@ class ReplayAfterRetentionIntegrationTests {
 
         assertThat(jdbc.queryForList("select data_removed from event_receipts_event", Boolean.class))
                 .containsExactly(false);
-        String message = "/messages/" + Ids.receiptId(Receiver.SOURCE, id, "billing");
+        String message = "/messages/" + Ids.receiptId(ReceiverClient.SOURCE, id, "billing");
         await().until(() -> receiver.get(message).at("/outcome").equals("delivered"));
     }
 
     @Test
     void rejectionOfAnotherConsumerIsNotReplayedAgainAfterTheReceiptHasExpired() {
-        receiver.binary(id, Receiver.data(2, "paid"));
+        receiver.binary(id, ReceiverClient.data(2, "paid"));
         changeContract("billing", "versions: [2]");
         String request = "{\"events\":{\"consumer\":\"billing\"}}";
-        String replay = receiver.post("/replays", JSON, request).at("/href");
+        String replay = receiver.postJson("/replays", request).at("/href");
         await().until(() -> receiver.get(replay).state().equals("finished"));
         assertThat(receiver.items("/receipts", id)).hasSize(1);
 
@@ -168,7 +165,7 @@ class ReplayAfterRetentionIntegrationTests {
         running.bean(JdbcTemplate.class)
                 .update("update event_receipts_rejection set first_seen_at = now() - interval '100 days'");
 
-        assertThat(receiver.post("/replays", JSON, request).at("/total")).isEqualTo("0");
+        assertThat(receiver.postJson("/replays", request).at("/total")).isEqualTo("0");
     }
 
     private void changeContract(String consumer, String settings) {
@@ -182,6 +179,6 @@ class ReplayAfterRetentionIntegrationTests {
                 types: [%s]
                 reads: [{ field: status, type: string }]
                 %s
-                """.formatted(consumer, Receiver.TYPE, settings);
+                """.formatted(consumer, ReceiverClient.TYPE, settings);
     }
 }

@@ -4,19 +4,18 @@ import static dev.eventreceipts.operations.replay.AbstractReplayIntegrationTests
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.ReceiverBean;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverBean;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -50,7 +49,7 @@ class ReplayJobIntegrationTests {
             ids.subList(0, 15).forEach(id -> first.client().binary(id, "{}"));
             List<String> batch = ids.subList(15, 30).stream()
                     .map(id -> """
-                            {"specversion":"1.0","id":"%s","source":"%s","type":"t","subject":"s","data":{}}""".formatted(id, Receiver.SOURCE))
+                            {"specversion":"1.0","id":"%s","source":"%s","type":"t","subject":"s","data":{}}""".formatted(id, ReceiverClient.SOURCE))
                     .toList();
             first.client()
                     .post("/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch.toString());
@@ -69,13 +68,13 @@ class ReplayJobIntegrationTests {
                         "--event-receipts.targets.shop.concurrency=1",
                         "--event-receipts.targets.shop.idempotent=true",
                         "--event-receipts.targets.shop.url=" + shop.url())) {
-            Receiver receiver = second.client();
+            ReceiverClient receiver = second.client();
             String replay = receiver.post("/replays", JSON, "{\"events\":{\"consumer\":\"mail\"}}")
                     .at("/href");
             await().until(() -> receiver.get(replay).at("/state").equals("finished"));
             receiver.post("/replays", JSON, "{\"rejections\":{},\"rate\":100}");
 
-            await().atMost(Duration.ofMinutes(1)).until(() -> sent.size() == ids.size());
+            await().until(() -> sent.size() == ids.size());
             assertThat(sent).isEqualTo(ids);
             assertThat(receiver.get("/receipts?limit=200").body().findValuesAsString("inputSchemaVersion"))
                     .hasSize(90)
@@ -130,8 +129,7 @@ class ReplayJobIntegrationTests {
             String filter = "{\"consumer\":\"invoices\",\"source\":\"%s\"}".formatted(source);
             String replay = start(selection.formatted(filter) + ",\"rate\":5}");
 
-            JsonNode finished = await().atMost(Duration.ofSeconds(60))
-                    .until(
+            JsonNode finished = await().until(
                             () -> {
                                 deliver(3);
                                 return receiver.get(replay).body();

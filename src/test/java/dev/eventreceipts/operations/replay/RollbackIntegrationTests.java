@@ -3,20 +3,20 @@ package dev.eventreceipts.operations.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.rejection.RejectionCause;
 import dev.eventreceipts.core.rejection.UnhandledTypePolicy;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
 import tools.jackson.databind.JsonNode;
 
@@ -67,7 +66,6 @@ class RollbackIntegrationTests {
     abstract static class Cases {
 
         private static final String TOKEN = "a-token-that-gitlab-sends-4711";
-        private static final Duration PATIENCE = Duration.ofSeconds(60);
 
         private RunningReceiver running;
         private Path directory;
@@ -124,12 +122,10 @@ class RollbackIntegrationTests {
             running.bean(DismissalService.class).dismissAll(incident, "ada", "removed on purpose");
             running.close();
             start();
-            await().atMost(PATIENCE)
-                    .until(() -> !send("build.done", "").at("/rejection").isEmpty());
+            await().until(() -> !send("build.done", "").at("/rejection").isEmpty());
             String other = send("build.failed", "").at("/rejection");
-            await().atMost(PATIENCE)
-                    .untilAsserted(() ->
-                            assertThat(incidents()).contains("build.failed").doesNotContain("build.done"));
+            await().untilAsserted(() ->
+                    assertThat(incidents()).contains("build.failed").doesNotContain("build.done"));
 
             ada().post(other + "/dismiss", AbstractReplayIntegrationTests.JSON, """
                     {"reason":"the last one of its incident"}""");
@@ -182,7 +178,7 @@ class RollbackIntegrationTests {
             send("order.cancelled", "test");
             declare("orders", good);
 
-            try (WebClient browser = new WebClient()) {
+            try (WebClient browser = Browsers.withoutScripts()) {
                 HtmlPage page = count(browser, "orders");
                 assertThat(page.asNormalizedText())
                         .containsSubsequence("6 events to replay", "5", "will be accepted", "1", "will be filtered");
@@ -192,15 +188,14 @@ class RollbackIntegrationTests {
                 deliver.click();
                 browser.getPage(secondClick);
 
-                await().atMost(PATIENCE).until(() -> count(browser, "orders").querySelector("#count button") == null);
+                await().until(() -> count(browser, "orders").querySelector("#count button") == null);
             }
             assertThat(countMessages("orders")).isEqualTo(2 + 5);
-            await().atMost(PATIENCE)
-                    .until(() -> ada().get("/rejections?resolution=open&type=order.cancelled")
-                                    .body()
-                                    .path("items")
-                                    .size()
-                            <= 1);
+            await().until(() -> ada().get("/rejections?resolution=open&type=order.cancelled")
+                            .body()
+                            .path("items")
+                            .size()
+                    <= 1);
         }
 
         @Test
@@ -209,14 +204,13 @@ class RollbackIntegrationTests {
             send("note.added", "right");
             declare("notes", "types: [note.added], when: ['/text=right'], deliver-to: nowhere");
 
-            try (WebClient browser = new WebClient()) {
+            try (WebClient browser = Browsers.withoutScripts()) {
                 HtmlButton replay = count(browser, "notes").querySelector("#count button");
                 assertThat(replay.asNormalizedText()).isEqualTo("Replay 1 event");
                 URL progress = replay.<HtmlPage>click().getUrl();
-                await().atMost(PATIENCE)
-                        .untilAsserted(() -> assertThat(
-                                        browser.<HtmlPage>getPage(progress).asNormalizedText())
-                                .contains("Replay finished: 1 of 1 events accepted"));
+                await().untilAsserted(() -> assertThat(
+                                browser.<HtmlPage>getPage(progress).asNormalizedText())
+                        .contains("Replay finished: 1 of 1 events accepted"));
             }
             assertThat(countMessages("notes")).isOne();
         }
@@ -246,18 +240,16 @@ class RollbackIntegrationTests {
 
             declare(consumer, contract);
 
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(log)
-                            .containsPattern("Incident opened: The consumer " + consumer + " has missed"));
-            try (WebClient browser = new WebClient()) {
+            await().untilAsserted(() ->
+                    assertThat(log).containsPattern("Incident opened: The consumer " + consumer + " has missed"));
+            try (WebClient browser = Browsers.withoutScripts()) {
                 HtmlPage preview = open(browser, consumer)
                         .<HtmlAnchor>querySelector(".incidents a")
                         .<HtmlPage>click()
                         .getAnchorByText("Replay this period")
                         .click();
                 preview.<HtmlButton>querySelector("#count button").click();
-                await().atMost(PATIENCE)
-                        .until(() -> !open(browser, consumer).asNormalizedText().contains("missed"));
+                await().until(() -> !open(browser, consumer).asNormalizedText().contains("missed"));
             }
             assertThat(countMessages(consumer)).isEqualTo(1 + 2);
             assertThat(findIncidents(consumer)).isEmpty();
@@ -291,10 +283,9 @@ class RollbackIntegrationTests {
         @Test
         void storedCountClosesOnlyAfterAReplayThatCoversTheGap() throws IOException {
             missOneEvent("counted");
-            await().atMost(PATIENCE)
-                    .until(() -> !running.bean(JdbcTemplate.class)
-                            .queryForList("select 1 from event_receipts_gap_count where consumer = 'counted'")
-                            .isEmpty());
+            await().until(() -> !running.bean(JdbcTemplate.class)
+                    .queryForList("select 1 from event_receipts_gap_count where consumer = 'counted'")
+                    .isEmpty());
 
             replay(Selection.ofPeriod("counted", Instant.now(), null));
             assertThat(findIncidents("counted")).hasSize(1);
@@ -311,7 +302,7 @@ class RollbackIntegrationTests {
             missOneEvent("replaced");
 
             String warning = "Events that replaced has missed went to substitute.";
-            try (WebClient browser = new WebClient()) {
+            try (WebClient browser = Browsers.withoutScripts()) {
                 assertThat(open(browser, "replaced").asNormalizedText()).contains(warning);
                 HtmlPage incident = browser.getPage("http://localhost:" + running.port() + "/console/incidents/"
                         + findIncidents("replaced").get(0).path("id").asString());
@@ -365,8 +356,7 @@ class RollbackIntegrationTests {
         private void replay(Selection selection) {
             ReplayService replays = running.bean(ReplayService.class);
             ReplayJob replay = replays.start(selection, ReplayService.DEFAULT_RATE, "ada", null);
-            await().atMost(PATIENCE)
-                    .until(() -> replays.find(replay.id()).orElseThrow().endedAt() != null);
+            await().until(() -> replays.find(replay.id()).orElseThrow().endedAt() != null);
         }
 
         private List<JsonNode> findIncidents(String consumer) {
@@ -385,8 +375,6 @@ class RollbackIntegrationTests {
         }
 
         private HtmlPage open(WebClient browser, String consumer) throws IOException {
-            browser.getOptions().setJavaScriptEnabled(false);
-            browser.getOptions().setCssEnabled(false);
             HtmlPage page = browser.getPage("http://localhost:" + running.port() + "/console/consumer?id=" + consumer);
             if (page.getElementsByName("password").isEmpty()) {
                 return page;
@@ -396,8 +384,8 @@ class RollbackIntegrationTests {
             return page.<HtmlButton>querySelector("main button").click();
         }
 
-        private Receiver ada() {
-            return running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", null));
+        private ReceiverClient ada() {
+            return running.client().asOperator("ada");
         }
 
         private Long countMessages(String consumer) {
@@ -419,8 +407,7 @@ class RollbackIntegrationTests {
             Files.delete(directory.resolve(consumer + ".yaml"));
             ContractRegistry contracts = running.bean(ContractRegistry.class);
             contracts.reload();
-            await().atMost(PATIENCE)
-                    .until(() -> contracts.freshIfAvailable().find(consumer).isEmpty());
+            await().until(() -> contracts.freshIfAvailable().find(consumer).isEmpty());
         }
 
         private Response send(String type, String text) {
@@ -429,7 +416,7 @@ class RollbackIntegrationTests {
 
         private Response send(String type, String text, int version) {
             String body = "{\"id\":\"%s\",\"type\":\"%s\",\"text\":\"%s\",\"version\":%s}"
-                    .formatted(Receiver.newId(), type, text, version);
+                    .formatted(ReceiverClient.newId(), type, text, version);
             return running.client().post("/webhooks/ci", Map.of("X-Token", TOKEN), body);
         }
     }

@@ -5,14 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.Erasure;
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.outbound.listener.StripeEvents;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,19 +44,18 @@ import org.springframework.test.util.ReflectionTestUtils;
 /** After an erasure, a dump of the database does not contain the erased texts, and a retry is a duplicate. */
 class ErasureIntegrationTests {
 
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
     private static final Map<String, String> BATCH = Map.of("Content-Type", "application/cloudevents-batch+json");
     private static final String DUPLICATE = "200 duplicate-or-replay-suppressed";
 
     @Test
     void erasedInputOfOneProducerDoesNotSuppressTheEventOfAnother() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         String batch = """
                 [{"specversion":"1.0","id":"no type","source":"urn:other"},
-                 {"specversion":"1.0","id":"%s","source":"%s","type":"any","subject":"eve"}]""".formatted(id, Receiver.SOURCE);
+                 {"specversion":"1.0","id":"%s","source":"%s","type":"any","subject":"eve"}]""".formatted(id, ReceiverClient.SOURCE);
         try (RunningReceiver running = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
-                "--event-receipts.producers.shop.sources=" + Receiver.SOURCE,
+                "--event-receipts.producers.shop.sources=" + ReceiverClient.SOURCE,
                 "--event-receipts.producers.shop.tokens=" + Fingerprint.sha256("shop".getBytes(UTF_8)),
                 "--event-receipts.producers.other.sources=urn:other",
                 "--event-receipts.producers.other.tokens=" + Fingerprint.sha256("other".getBytes(UTF_8)))) {
@@ -63,7 +64,7 @@ class ErasureIntegrationTests {
             UUID job = erasures.start(Erasure.Scope.bySubject("eve"), "ada", "a request");
             await().until(() -> erasures.find(job).orElseThrow().counts().rejections() == 1);
 
-            Response answer = running.client().as("Bearer shop").binary(id, Receiver.data(1, "paid"));
+            Response answer = running.client().as("Bearer shop").binary(id, ReceiverClient.data(1, "paid"));
 
             assertThat(answer.line()).isEqualTo("201 effect-recorded");
         }
@@ -111,7 +112,7 @@ class ErasureIntegrationTests {
         private final ContractDirectory contracts = new ContractDirectory();
         private final Queue<String> delivered = new ConcurrentLinkedQueue<>();
         private WebServer target;
-        private Receiver receiver;
+        private ReceiverClient receiver;
 
         ErasureBehaviour(String database) {
             this.database = database;
@@ -157,8 +158,8 @@ class ErasureIntegrationTests {
             String address = name + "@example.com";
             String other = newName();
             String body = stripe(address);
-            String paid = Receiver.newId();
-            String rejected = Receiver.newId();
+            String paid = ReceiverClient.newId();
+            String rejected = ReceiverClient.newId();
             String base64 = Base64.getEncoder().encodeToString(body.getBytes(UTF_8));
             byte[] compressed = SearchTextTests.gzip(body.getBytes(UTF_8));
             List<Runnable> deliveries = List.of(
@@ -169,15 +170,16 @@ class ErasureIntegrationTests {
                     () -> send("subject-" + paid, "filed", address, stripe("nobody")),
                     () -> send("extension-" + paid, "filed", "charge", stripe("nobody"), "ce-user", address),
                     () -> send("invalid-" + paid, "paid", "", body),
-                    () -> receiver.post("/events", JSON, body.substring(0, body.length() - 1)),
+                    () -> receiver.postJson("/events", body.substring(0, body.length() - 1)),
                     () -> receiver.post("/events", Map.of("Content-Encoding", "gzip"), compressed),
                     () -> receiver.post("/events", BATCH, "[{\"data_base64\":\"" + base64 + "\"}]"));
             deliveries.forEach(Runnable::run);
-            String untouched =
-                    send(Receiver.newId(), "filed", "charge", stripe(other)).at("/receipts/0/href");
-            String closed = send(Receiver.newId(), "unknown", "charge", body).at("/rejection");
-            receiver.post(closed + "/dismiss", JSON, "{\"reason\":\"asked by " + address + "\"}");
-            receiver.post("/replays", JSON, "{\"rejections\":{\"subject\":\"" + address + "\"}}");
+            String untouched = send(ReceiverClient.newId(), "filed", "charge", stripe(other))
+                    .at("/receipts/0/href");
+            String closed =
+                    send(ReceiverClient.newId(), "unknown", "charge", body).at("/rejection");
+            receiver.postJson(closed + "/dismiss", "{\"reason\":\"asked by " + address + "\"}");
+            receiver.postJson("/replays", "{\"rejections\":{\"subject\":\"" + address + "\"}}");
             await().until(() -> receiver.items("/messages", paid)
                     .at("/0/outcome")
                     .asString("")
@@ -185,9 +187,9 @@ class ErasureIntegrationTests {
             assertThat(dump()).contains(address, hex(address));
 
             String meantAsPreview = "{\"preview\":true,\"reason\":\"test\",\"text\":\"" + address + "\"}";
-            assertThat(receiver.post("/erasures", JSON, meantAsPreview).at("/detail"))
+            assertThat(receiver.postJson("/erasures", meantAsPreview).at("/detail"))
                     .endsWith("unknown member; allowed are id, operator, reason, source, subject, text.");
-            Response preview = receiver.post("/erasures/preview", JSON, "{\"text\":\"" + address + "\"}");
+            Response preview = receiver.postJson("/erasures/preview", "{\"text\":\"" + address + "\"}");
             Response erasure = erase("\"text\":\"%s\"".formatted(address.toUpperCase(Locale.ROOT)), "for " + address);
 
             assertThat(preview.at("/complete")).isEqualTo("true");
@@ -221,7 +223,7 @@ class ErasureIntegrationTests {
         @Test
         void retryReachesNoFurtherConsumer() {
             String name = newName();
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             send(
                     id,
                     "filed",
@@ -230,7 +232,7 @@ class ErasureIntegrationTests {
                     "ce-traceparent",
                     "00-%s-00f067aa0ba902b7-01".formatted(name.substring(1)));
 
-            erase("\"source\":\"%s\",\"id\":\"%s\"".formatted(Receiver.SOURCE, id), "about " + id);
+            erase("\"source\":\"%s\",\"id\":\"%s\"".formatted(ReceiverClient.SOURCE, id), "about " + id);
 
             assertThat(send(id, "paid", "charge", stripe(name)).line()).isEqualTo(DUPLICATE);
             assertThat(receiver.items("/receipts", id)).hasSize(1);
@@ -242,13 +244,14 @@ class ErasureIntegrationTests {
         void subjectIsFoundInsideBatchesAndSparesOtherEventsWithTheSameId() {
             String subject = newName();
             String name = newName();
-            String shared = Receiver.newId();
-            String neighbour = Receiver.newId();
+            String shared = ReceiverClient.newId();
+            String neighbour = ReceiverClient.newId();
             String receipt =
                     send(shared, "filed", subject + "1", stripe("other")).at("/receipts/0/href");
             assertThat(send(shared, "filed", subject, stripe(name)).status()).isEqualTo(409);
-            send(Receiver.newId(), "filed", subject, stripe(name));
-            String batch = "[%s,%s]".formatted(json(neighbour, "", "other"), json(Receiver.newId(), subject, name));
+            send(ReceiverClient.newId(), "filed", subject, stripe(name));
+            String batch =
+                    "[%s,%s]".formatted(json(neighbour, "", "other"), json(ReceiverClient.newId(), subject, name));
             assertThat(receiver.post("/events", BATCH, batch).status()).isEqualTo(400);
 
             String search = "/console/events?q=" + subject;
@@ -276,7 +279,7 @@ class ErasureIntegrationTests {
         @Test
         void textThatOnlyATargetsResponseContainsIsRemovedWithoutItsEvent() {
             String name = newName();
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             send(id, "paid", "charge", stripe(new StringBuilder(name).reverse().toString()));
             await().until(() -> dump().contains(name));
 
@@ -295,13 +298,13 @@ class ErasureIntegrationTests {
             String unknown = newName();
             for (int batch = 0; batch < 10; batch++) {
                 String events = IntStream.range(0, 30)
-                        .mapToObj(i -> json(Receiver.newId(), "charge", name))
+                        .mapToObj(i -> json(ReceiverClient.newId(), "charge", name))
                         .collect(Collectors.joining(",", "[", "]"));
                 assertThat(receiver.post("/events", BATCH, events).status()).isEqualTo(200);
             }
             String cancelled = start("\"text\":\"%s\"".formatted(unknown), "a mistake");
             assertThat(dump()).doesNotContain(unknown);
-            assertThat(receiver.post(cancelled + "/cancel", JSON, "{}").at("/endedAt"))
+            assertThat(receiver.postJson(cancelled + "/cancel", "{}").at("/endedAt"))
                     .isNotEmpty();
             String erasure = start("\"text\":\"%s\"".formatted(name), "a request");
 
@@ -316,7 +319,7 @@ class ErasureIntegrationTests {
         @Test
         void retentionRemovesTheSameAndStillTellsRetriesFromConflicts() {
             String name = newName();
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             send(id, "filed", name, stripe(name), "ce-user", name);
 
             await().untilAsserted(
@@ -341,25 +344,23 @@ class ErasureIntegrationTests {
                     "{\"reason\":\"a\",\"text\":\"abc\"}",
                     "{\"reason\":\"a\",\"id\":\"a\"}",
                     "{\"reason\":\"a\",\"subject\":\"a\",\"text\":\"abcd\"}")) {
-                assertThat(receiver.post("/erasures", JSON, body).line()).isEqualTo("400  invalid-parameter");
+                assertThat(receiver.postJson("/erasures", body).line()).isEqualTo("400  invalid-parameter");
             }
         }
 
         @Test
         void previewThatRunsOutOfTimeStillCountsAllUndeliveredMessagesAndOpenRejections() throws IOException {
             String name = newName();
-            send(Receiver.newId(), "paid", "old", stripe(name));
+            send(ReceiverClient.newId(), "paid", "old", stripe(name));
             for (int i = 0; i < 30; i++) { // more than the first statement of a search reads
-                send(Receiver.newId(), "filed", "new", stripe("somebody else"));
-                send(Receiver.newId(), "unknown", "rejected", stripe(name));
+                send(ReceiverClient.newId(), "filed", "new", stripe("somebody else"));
+                send(ReceiverClient.newId(), "unknown", "rejected", stripe(name));
             }
             ErasureService erasures = running.bean(ErasureService.class);
             Object times = ReflectionTestUtils.getField(erasures, "searchInPreview");
             var noTime = Map.of(Eraser.Table.EVENTS, Duration.ZERO, Eraser.Table.REJECTIONS, Duration.ZERO);
             ReflectionTestUtils.setField(erasures, "searchInPreview", noTime);
-            try (WebClient browser = new WebClient()) {
-                browser.getOptions().setJavaScriptEnabled(false);
-                browser.getOptions().setCssEnabled(false);
+            try (WebClient browser = Browsers.withoutScripts()) {
                 HtmlPage page = browser.getPage("http://127.0.0.1:" + running.port() + "/console/erasures");
                 page.<HtmlInput>getElementByName("text").setValue(name);
 
@@ -375,11 +376,9 @@ class ErasureIntegrationTests {
         @Test
         void consoleErasesAnEventAndStillShowsIt() throws IOException {
             String name = newName();
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String receipt = send(id, "paid", name, stripe(name)).at("/receipts/0/href");
-            try (WebClient browser = new WebClient()) {
-                browser.getOptions().setJavaScriptEnabled(false);
-                browser.getOptions().setCssEnabled(false);
+            try (WebClient browser = Browsers.withoutScripts()) {
                 HtmlPage event = browser.getPage("http://127.0.0.1:" + running.port() + "/console" + receipt);
                 HtmlPage preview = click(event, "Erase this event…");
                 assertThat(preview.asNormalizedText()).contains("1 message will never be delivered", id);
@@ -391,7 +390,7 @@ class ErasureIntegrationTests {
 
             assertIsGone(name);
             assertThat(receiver.get("/console" + receipt).text()).contains("An erasure", "dismissed it for ");
-            String query = "?source=" + Receiver.SOURCE + "&id=" + id;
+            String query = "?source=" + ReceiverClient.SOURCE + "&id=" + id;
             for (String path : List.of(
                     receipt,
                     "/event-history" + query,
@@ -405,7 +404,7 @@ class ErasureIntegrationTests {
             }
             String message =
                     receiver.get("/messages" + query + "&outcome=dismissed").at("/items/0/href");
-            receiver.post(message + "/retry", JSON, "{\"reason\":\"a test\"}");
+            receiver.postJson(message + "/retry", "{\"reason\":\"a test\"}");
             await().until(() -> receiver.get(message).at("/result").startsWith("not sent"));
         }
 
@@ -424,22 +423,21 @@ class ErasureIntegrationTests {
         }
 
         private String start(String scope, String reason) {
-            Response started = receiver.post("/erasures", JSON, "{%s,\"reason\":\"%s\"}".formatted(scope, reason));
+            Response started = receiver.postJson("/erasures", "{%s,\"reason\":\"%s\"}".formatted(scope, reason));
             assertThat(started.status()).as(started.text()).isEqualTo(202);
             return started.headers().get("Location");
         }
 
         private Response awaitEnd(String erasure) {
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() -> !receiver.get(erasure).at("/state").equals("running"));
+            await().until(() -> !receiver.get(erasure).at("/state").equals("running"));
             Response ended = receiver.get(erasure);
             assertThat(ended.at("/state")).isEqualTo("finished");
             return ended;
         }
 
         private Response send(String id, String type, String subject, String data, String... extension) {
-            Map<String, String> headers = Receiver.headers(id);
-            headers.putAll(Map.of("ce-type", type, "ce-subject", subject));
+            Map<String, String> headers =
+                    EventBuilder.order().id(id).type(type).subject(subject).headers();
             if (extension.length > 0) {
                 headers.put(extension[0], extension[1]);
             }
@@ -448,7 +446,7 @@ class ErasureIntegrationTests {
 
         private static String json(String id, String subject, String customer) {
             return """
-                    {"specversion":"1.0","id":"%s","source":"%s","type":"filed","subject":"%s","data":%s}""".formatted(id, Receiver.SOURCE, subject, stripe(customer));
+                    {"specversion":"1.0","id":"%s","source":"%s","type":"filed","subject":"%s","data":%s}""".formatted(id, ReceiverClient.SOURCE, subject, stripe(customer));
         }
 
         private static String stripe(String customer) {

@@ -1,6 +1,6 @@
 package dev.eventreceipts.operations.retention;
 
-import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.time.Duration;
 import java.time.Instant;
 import org.springframework.beans.factory.BeanFactory;

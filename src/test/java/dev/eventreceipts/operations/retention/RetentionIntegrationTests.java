@@ -3,12 +3,12 @@ package dev.eventreceipts.operations.retention;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.ReceiverBean;
 import dev.eventreceipts.core.ledger.LedgerRetention;
 import dev.eventreceipts.core.rejection.RejectionRetention;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverBean;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.operations.replay.DismissalService;
 import dev.eventreceipts.operations.retention.Retention.Result;
 import dev.eventreceipts.operations.search.RejectionFilter;
@@ -77,9 +77,9 @@ class RetentionIntegrationTests {
                 @ReceiverBean Database database,
                 @ReceiverBean DatabaseClock databaseClock) {
             ReflectionTestUtils.setField(databaseClock, "local", wrongClock());
-            Receiver receiver = new Receiver(port);
-            String receipt =
-                    receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
+            ReceiverClient receiver = new ReceiverClient(port);
+            String receipt = receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
+                    .at("/receipts/0/href");
 
             new RetentionJob(RetentionBehaviour.LIMITS, retention, databaseClock, database).run();
 
@@ -134,7 +134,7 @@ class RetentionIntegrationTests {
         @ReceiverBean
         private AuditRetention audit;
 
-        private Receiver receiver;
+        private ReceiverClient receiver;
 
         /** While the receiver's own job runs, those of the tests would remove nothing. */
         @BeforeEach
@@ -147,7 +147,7 @@ class RetentionIntegrationTests {
 
         @BeforeEach
         void emptyDatabase() {
-            receiver = new Receiver(port);
+            receiver = new ReceiverClient(port);
             jdbc.execute("delete from event_receipts_receipt");
             jdbc.execute("delete from event_receipts_event");
             jdbc.execute("delete from event_receipts_rejection");
@@ -162,11 +162,11 @@ class RetentionIntegrationTests {
 
         @Test
         void dataIsRemovedFirstAndReceiptsLater() {
-            String id = Receiver.newId();
-            String receipt = receiver.binary(id, Receiver.data(1, "paid")).at("/receipts/0/href");
-            String open = receiver.binary(id, Receiver.data(3, "paid")).at("/rejection");
-            String closed = receiver.binary(id, Receiver.data(4, "paid")).at("/rejection");
-            receiver.post(closed + "/dismiss", Map.of("Content-Type", "application/json"), "{\"reason\":\"a test\"}");
+            String id = ReceiverClient.newId();
+            String receipt = receiver.binary(id, ReceiverClient.data(1, "paid")).at("/receipts/0/href");
+            String open = receiver.binary(id, ReceiverClient.data(3, "paid")).at("/rejection");
+            String closed = receiver.binary(id, ReceiverClient.data(4, "paid")).at("/rejection");
+            receiver.postJson(closed + "/dismiss", "{\"reason\":\"a test\"}");
 
             removeAfter(9);
             assertThat(receiver.get(receipt).body().at("/event/data/status").asString(""))
@@ -187,13 +187,14 @@ class RetentionIntegrationTests {
             assertThat(receiver.get(receipt).status()).isEqualTo(404);
             assertThat(count("event")).isZero();
             assertThat(receiver.get(open).at("/resolution")).isEqualTo("open");
-            assertThat(receiver.binary(id, Receiver.data(1, "paid")).line()).isEqualTo("201 effect-recorded");
+            assertThat(receiver.binary(id, ReceiverClient.data(1, "paid")).line())
+                    .isEqualTo("201 effect-recorded");
         }
 
         @Test
         void itemsOfABulkDecisionExpireWithTheAuditLog(@ReceiverBean DismissalService dismissals) {
-            String id = Receiver.newId();
-            receiver.binary(id, Receiver.data(3, "paid"));
+            String id = ReceiverClient.newId();
+            receiver.binary(id, ReceiverClient.data(3, "paid"));
             dismissals.dismissAll(RejectionFilter.ALL.withId(id), "ada", "a test");
 
             removeAfter(11);
@@ -205,21 +206,21 @@ class RetentionIntegrationTests {
 
         @Test
         void duplicateIsStillRecognisedWithoutTheData() {
-            String id = Receiver.newId();
-            receiver.binary(id, Receiver.data(1, "paid"));
+            String id = ReceiverClient.newId();
+            receiver.binary(id, ReceiverClient.data(1, "paid"));
 
             removeAfter(11);
 
-            assertThat(receiver.binary(id, Receiver.data(1, "paid")).line())
+            assertThat(receiver.binary(id, ReceiverClient.data(1, "paid")).line())
                     .isEqualTo("200 duplicate-or-replay-suppressed");
-            assertThat(receiver.binary(id, Receiver.data(1, "shipped")).line())
+            assertThat(receiver.binary(id, ReceiverClient.data(1, "shipped")).line())
                     .isEqualTo("409 rejected identity-conflict");
         }
 
         @Test
         void expiredDataIsRemovedOnceItsMessageIsFinished() {
-            String receipt =
-                    receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
+            String receipt = receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
+                    .at("/receipts/0/href");
             jdbc.update(
                     "insert into event_receipts_outbox (receipt, consumer, target, state, history) values (?, 'orders-projection@1', 'billing', 'uncertain', ?)",
                     jdbc.queryForObject("select id from event_receipts_receipt", UUID.class),
@@ -241,8 +242,8 @@ class RetentionIntegrationTests {
 
         @Test
         void historyWithoutAnAnswerIsNotRewritten() {
-            String receipt =
-                    receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
+            String receipt = receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
+                    .at("/receipts/0/href");
             jdbc.update(
                     "insert into event_receipts_outbox (receipt, consumer, target, state, history) values (?, 'orders-projection@1', 'billing', 'confirmed', ?)",
                     jdbc.queryForObject("select id from event_receipts_receipt", UUID.class),
@@ -265,8 +266,8 @@ class RetentionIntegrationTests {
 
         @Test
         void progressInTheFutureDoesNotStopRetention() {
-            String receipt =
-                    receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
+            String receipt = receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
+                    .at("/receipts/0/href");
             jdbc.update("update event_receipts_retention set recorded_at = current_timestamp + interval '90' day");
 
             removeBatch(0);
@@ -277,10 +278,10 @@ class RetentionIntegrationTests {
 
         @Test
         void duplicateKeepsItsReceipt() {
-            String id = Receiver.newId();
-            receiver.binary(id, Receiver.data(1, "paid"));
+            String id = ReceiverClient.newId();
+            receiver.binary(id, ReceiverClient.data(1, "paid"));
             jdbc.update("update event_receipts_receipt set recorded_at = current_timestamp - interval '40' day");
-            receiver.binary(id, Receiver.data(1, "paid"));
+            receiver.binary(id, ReceiverClient.data(1, "paid"));
 
             removeAfter(0);
 
@@ -289,8 +290,8 @@ class RetentionIntegrationTests {
 
         @Test
         void eventStaysForTheReceiptAndTheMessageOfAnotherConsumer() {
-            String receipt =
-                    receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
+            String receipt = receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
+                    .at("/receipts/0/href");
             UUID first = jdbc.queryForList("select id from event_receipts_receipt", UUID.class)
                     .get(0);
             UUID later = new UUID(first.getMostSignificantBits(), first.getLeastSignificantBits() ^ 1);
@@ -316,8 +317,8 @@ class RetentionIntegrationTests {
 
         @Test
         void expiredDataStayForAMessageThatAReplayHasAddedSince() {
-            String receipt =
-                    receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
+            String receipt = receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
+                    .at("/receipts/0/href");
             UUID first = jdbc.queryForList("select id from event_receipts_receipt", UUID.class)
                     .get(0);
             String addMessage =
@@ -343,8 +344,8 @@ class RetentionIntegrationTests {
 
         @Test
         void messageHoldsOnlyItsOwnCopyOfACorrectedEvent() {
-            String original =
-                    receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
+            String original = receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
+                    .at("/receipts/0/href");
             addCorrectedCopyWithMessage(0);
 
             removeAfter(11);
@@ -359,8 +360,8 @@ class RetentionIntegrationTests {
 
         @Test
         void correctedCopyDoesNotExpireWithTheOriginal() {
-            String original =
-                    receiver.binary(Receiver.newId(), Receiver.data(1, "paid")).at("/receipts/0/href");
+            String original = receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
+                    .at("/receipts/0/href");
             addCorrectedCopyWithMessage(5);
 
             removeAfter(11);
@@ -392,7 +393,7 @@ class RetentionIntegrationTests {
         /** Otherwise, nothing would revisit the event if another consumer's receipt keeps it. */
         @Test
         void receiptStaysUntilItsMessageHasReleasedTheData() {
-            receiver.binary(Receiver.newId(), Receiver.data(1, "paid"));
+            receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"));
             jdbc.update("""
                     insert into event_receipts_outbox (receipt, consumer, target, state, retains_data)
                     values (?, 'orders-projection@1', 'billing', 'confirmed', true)""", jdbc.queryForObject("select id from event_receipts_receipt", UUID.class));
@@ -413,8 +414,10 @@ class RetentionIntegrationTests {
         @Test
         void manyEventsAreRemovedInSmallBatches() {
             String events = IntStream.range(0, 250)
-                    .mapToObj("""
-                            {"specversion":"1.0","id":"%%d","source":"%s","type":"%s","subject":"s","data":%s}""".formatted(Receiver.SOURCE, Receiver.TYPE, Receiver.data(1, "paid"))::formatted)
+                    .mapToObj(
+                            """
+                            {"specversion":"1.0","id":"%%d","source":"%s","type":"%s","subject":"s","data":%s}""".formatted(ReceiverClient.SOURCE, ReceiverClient.TYPE, ReceiverClient.data(1, "paid"))
+                                    ::formatted)
                     .collect(Collectors.joining(",", "[", "]"));
             receiver.post("/events", Map.of("Content-Type", "application/cloudevents-batch+json"), events);
 
@@ -426,7 +429,7 @@ class RetentionIntegrationTests {
 
         @Test
         void receiptsThatMustStayAreReadInParts() {
-            receiver.binary(Receiver.newId(), Receiver.data(1, "paid"));
+            receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"));
             jdbc.update("""
                     insert into event_receipts_receipt (id, event, recorded_at, last_duplicate_at, kind, schema_version, result_version, consumer, projection)
                     select cast(lpad(cast(n as varchar), 32, '0') as uuid), cast(repeat('0', 32) as uuid),
@@ -501,8 +504,8 @@ class RetentionIntegrationTests {
                 30 | update event_receipts_job set ended_at = %s
                 20 | insert into event_receipts_tombstone (id, erased_at) values ('00000000-0000-8000-8000-000000000001', %s)""")
         void lagCoversEverythingThatExpires(int days, String backdate, @ReceiverBean DismissalService dismissals) {
-            String id = Receiver.newId();
-            receiver.binary(id, Receiver.data(3, "paid"));
+            String id = ReceiverClient.newId();
+            receiver.binary(id, ReceiverClient.data(3, "paid"));
             dismissals.dismissAll(RejectionFilter.ALL.withId(id), "ada", "a test");
             addReceipts(1, 1, 0);
             LongSupplier lag = createLagInDays(LIMITS);
@@ -591,18 +594,17 @@ class RetentionIntegrationTests {
 
         @Test
         void nothingIsRemovedWhileAReplayRuns() {
-            receiver.binary(Receiver.newId(), Receiver.data(1, "paid"));
+            receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"));
             for (int second = 0; second < 30; second++) {
-                receiver.binary(Receiver.newId(), Receiver.data(3, "paid"));
+                receiver.binary(ReceiverClient.newId(), ReceiverClient.data(3, "paid"));
             }
-            Map<String, String> json = Map.of("Content-Type", "application/json");
-            String replay = receiver.post("/replays", json, "{\"rejections\":{},\"rate\":1}")
+            String replay = receiver.postJson("/replays", "{\"rejections\":{},\"rate\":1}")
                     .at("/href");
 
             removeAfter(31);
             assertThat(count("receipt")).isOne();
 
-            receiver.post(replay + "/cancel", json, "{}");
+            receiver.postJson(replay + "/cancel", "{}");
             removeAfter(31);
             assertThat(count("receipt")).isZero();
             assertThat(receiver.get(replay).status()).isEqualTo(404);
@@ -610,7 +612,7 @@ class RetentionIntegrationTests {
 
         @Test
         void onlyOneInstanceRemovesData() throws SQLException {
-            receiver.binary(Receiver.newId(), Receiver.data(1, "paid"));
+            receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"));
             try (Connection other = dataSource.getConnection();
                     Statement lock = other.createStatement()) {
                 other.setAutoCommit(false);

@@ -2,10 +2,11 @@ package dev.eventreceipts.operations.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,16 +45,16 @@ class QueryIntegrationTests {
         @LocalServerPort
         private int port;
 
-        private Receiver receiver;
+        private ReceiverClient receiver;
 
         @BeforeEach
         void connect() {
-            receiver = new Receiver(port);
+            receiver = new ReceiverClient(port);
         }
 
         @Test
         void pagesNeitherSkipNorRepeatWhileReceiptsAreAdded() {
-            String subject = Receiver.newId();
+            String subject = ReceiverClient.newId();
             List<String> recorded = new ArrayList<>();
             for (int i = 0; i < 7; i++) {
                 recorded.add(0, record(subject));
@@ -77,10 +78,10 @@ class QueryIntegrationTests {
         @Test
         void listOfTypesCountsRejectionsAsTheSingleTypeDoes() {
             record("order-1");
-            receiver.binary(Receiver.newId(), Receiver.data(99, "paid"));
+            receiver.binary(ReceiverClient.newId(), ReceiverClient.data(99, "paid"));
 
             JsonNode single =
-                    receiver.get("/types?type=" + Receiver.TYPE).body().at("/items/0");
+                    receiver.get("/types?type=" + ReceiverClient.TYPE).body().at("/items/0");
 
             assertThat(single.findValues("rejected")).anyMatch(count -> count.longValue() > 0);
             assertThat(receiver.get("/types").body().path("items")).contains(single);
@@ -88,10 +89,10 @@ class QueryIntegrationTests {
 
         @Test
         void rejectionIsFoundByAValueInItsPayload() {
-            String id = Receiver.newId();
-            String value = Receiver.newId();
-            receiver.binary(id, Receiver.data(3, value));
-            receiver.binary(Receiver.newId(), Receiver.data(3, value + "-other"));
+            String id = ReceiverClient.newId();
+            String value = ReceiverClient.newId();
+            receiver.binary(id, ReceiverClient.data(3, value));
+            receiver.binary(ReceiverClient.newId(), ReceiverClient.data(3, value + "-other"));
 
             assertThat(texts(receiver.get("/rejections?q=" + value).body().path("items"), "/event/id"))
                     .containsOnly(id);
@@ -99,11 +100,13 @@ class QueryIntegrationTests {
 
         @Test
         void rejectionStaysOnItsPageWhenItIsSeenAgain() {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             List<String> rejected = new ArrayList<>();
             for (int i = 0; i < 5; i++) {
                 rejected.add(
-                        0, receiver.binary(id, Receiver.data(3, "status-" + i)).at("/rejection"));
+                        0,
+                        receiver.binary(id, ReceiverClient.data(3, "status-" + i))
+                                .at("/rejection"));
             }
             String query = "/rejections?limit=2&consumer=%s&id=%s".formatted(FIRST, id);
             List<String> listed = new ArrayList<>();
@@ -113,7 +116,7 @@ class QueryIntegrationTests {
                 if (page.path("next").isMissingNode()) {
                     break;
                 }
-                receiver.binary(id, Receiver.data(3, "status-0"));
+                receiver.binary(id, ReceiverClient.data(3, "status-0"));
                 page = receiver.get(query + "&cursor=" + page.path("next").stringValue())
                         .body();
             }
@@ -122,19 +125,20 @@ class QueryIntegrationTests {
 
         @Test
         void receiptsAreFilteredByEachParameter() {
-            String subject = Receiver.newId();
+            String subject = ReceiverClient.newId();
             record(subject);
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
-            headers.put("ce-subject", subject);
-            headers.put("ce-source", "urn:checkout:returns");
-            receiver.post("/events", headers, Receiver.data(2, "paid"));
+            Map<String, String> headers = EventBuilder.order()
+                    .subject(subject)
+                    .source("urn:checkout:returns")
+                    .headers();
+            receiver.post("/events", headers, ReceiverClient.data(2, "paid"));
 
             String query = "/receipts?consumer=%s&subject=%s".formatted(FIRST, subject);
             assertThat(items(query)).hasSize(2);
             assertThat(items("/receipts?subject=" + subject)).hasSize(4);
             assertThat(items(query + "&schemaVersion=2")).hasSize(1);
             assertThat(items(query + "&source=urn:checkout:returns")).hasSize(1);
-            assertThat(items(query + "&type=" + Receiver.TYPE)).hasSize(2);
+            assertThat(items(query + "&type=" + ReceiverClient.TYPE)).hasSize(2);
             assertThat(items(query + "&type=com.example.other")).isEmpty();
             assertThat(items(query + "&producer=nobody")).isEmpty();
             assertThat(items(query + "&id=" + headers.get("ce-id"))).hasSize(1);
@@ -145,14 +149,14 @@ class QueryIntegrationTests {
 
         @Test
         void searchFindsWholeValuesInThePayload() {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String status = "größe \"100%_\" " + id;
             String data = """
                     {"schemaVersion":1,"orderId":"o","status":"%s","note":"unread-%s"}""";
             receiver.binary(id, data.formatted(status.replace("\"", "\\\""), id));
 
             String query = "/receipts?consumer=" + FIRST + "&q=";
-            assertThat(texts(items(query + Receiver.encode(" " + status)), "/event/id"))
+            assertThat(texts(items(query + ReceiverClient.encode(" " + status)), "/event/id"))
                     .containsExactly(id);
             assertThat(items(query + id + "&type=com.example.*&outcome=recorded"))
                     .hasSize(1);
@@ -173,31 +177,33 @@ class QueryIntegrationTests {
                 Ada Lovelace    | name=Ada+Lovelace&email=ada%40example.com
                 """)
         void searchFindsEncodedValuesOfAcceptedAndRejectedEvents(String value, String payload) {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             receiver.binary(id, payload);
 
             String query = "/console/events?export=csv&q=";
-            assertThat(receiver.get(query + Receiver.encode(value)).text()).contains(id);
+            assertThat(receiver.get(query + ReceiverClient.encode(value)).text())
+                    .contains(id);
             String beginning = value.substring(0, value.length() - 1);
-            assertThat(receiver.get(query + Receiver.encode(beginning)).text()).doesNotContain(id);
+            assertThat(receiver.get(query + ReceiverClient.encode(beginning)).text())
+                    .doesNotContain(id);
         }
 
         @Test
         void rejectionsAreFilteredByEachParameter() {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             receiver.binary(id, "{");
-            receiver.binary(id, Receiver.data(3, "paid"));
+            receiver.binary(id, ReceiverClient.data(3, "paid"));
 
             String query = "/rejections?id=" + id;
             assertThat(texts(items(query), "/reason"))
                     .containsExactlyInAnyOrder(
                             "schema-version-not-accepted", "schema-version-not-accepted", "malformed-event");
-            assertThat(items(query + "&source=" + Receiver.SOURCE)).hasSize(3);
+            assertThat(items(query + "&source=" + ReceiverClient.SOURCE)).hasSize(3);
             assertThat(items(query + "&state=rejected")).hasSize(1);
             assertThat(items(query + "&reason=malformed-event")).hasSize(1);
             assertThat(items(query + "&consumer=" + FIRST)).hasSize(1);
             assertThat(items(query + "&schemaVersion=3")).hasSize(2);
-            assertThat(items(query + "&type=" + Receiver.TYPE)).hasSize(3);
+            assertThat(items(query + "&type=" + ReceiverClient.TYPE)).hasSize(3);
             assertThat(items(query + "&resolution=open")).hasSize(3);
             assertThat(items(query + "&resolution=dismissed")).isEmpty();
             assertThat(items(query + "&to=2001-01-01T00:00:00Z")).isEmpty();
@@ -229,8 +235,8 @@ class QueryIntegrationTests {
         @ParameterizedTest
         @ValueSource(strings = {"a/b;c", "100% a%2Fb", " two  words ", "\"it's\"", "a+b&c=d?e#f", "bücher 😀", "a\\b"})
         void eventIsFoundByAnyId(String odd) {
-            String id = odd + Receiver.newId() + odd;
-            receiver.structured(id, Receiver.data(1, "paid"));
+            String id = odd + ReceiverClient.newId() + odd;
+            receiver.structured(id, ReceiverClient.data(1, "paid"));
 
             assertThat(texts(receiver.items("/receipts", id), "/event/id")).containsExactly(id, id);
             assertThat(receiver.get(historyOf(id)).at("/events/0/id")).isEqualTo(id);
@@ -238,9 +244,9 @@ class QueryIntegrationTests {
 
         @Test
         void duplicateIsAnsweredWithTheReceiptThatIsListed() {
-            String id = Receiver.newId();
-            receiver.binary(id, Receiver.data(1, "paid"));
-            Response duplicate = receiver.binary(id, Receiver.data(1, "paid"));
+            String id = ReceiverClient.newId();
+            receiver.binary(id, ReceiverClient.data(1, "paid"));
+            Response duplicate = receiver.binary(id, ReceiverClient.data(1, "paid"));
 
             JsonNode receipt = duplicate.body().at("/receipts/0");
             assertThat(receipt.at("/outcome").stringValue()).isEqualTo("recorded");
@@ -250,7 +256,7 @@ class QueryIntegrationTests {
 
         @Test
         void receiptShowsItsEventAsReceived() {
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
+            Map<String, String> headers = ReceiverClient.headers(ReceiverClient.newId());
             headers.put("ce-time", "2016-12-31T23:59:60Z");
             headers.put("ce-traceparent", "00-1");
             String data =
@@ -267,7 +273,7 @@ class QueryIntegrationTests {
 
         @Test
         void rejectionShowsItsInputAsReceived() {
-            Response rejected = receiver.binary(Receiver.newId(), "{\"schemaVersion\": 3}");
+            Response rejected = receiver.binary(ReceiverClient.newId(), "{\"schemaVersion\": 3}");
 
             Response rejection = receiver.get(rejected.at("/rejection"));
 
@@ -279,12 +285,14 @@ class QueryIntegrationTests {
 
         @Test
         void rejectionWithTextsTooLongForAnIndexIsStoredAndFound() {
-            String text = Stream.generate(Receiver::newId).limit(150).collect(Collectors.joining());
-            Map<String, String> headers = Receiver.headers(text);
-            headers.put("ce-type", text);
-            headers.put("ce-source", "urn:" + text);
-            String rejection =
-                    receiver.post("/events", headers, Receiver.data(1, "paid")).at("/rejection");
+            String text = Stream.generate(ReceiverClient::newId).limit(150).collect(Collectors.joining());
+            Map<String, String> headers = EventBuilder.order()
+                    .id(text)
+                    .type(text)
+                    .source("urn:" + text)
+                    .headers();
+            String rejection = receiver.post("/events", headers, ReceiverClient.data(1, "paid"))
+                    .at("/rejection");
 
             for (String filter : List.of("id=" + text, "source=urn:" + text, "type=" + text.substring(0, 250))) {
                 assertThat(texts(items("/rejections?" + filter), "/href")).containsExactly(rejection);
@@ -293,11 +301,10 @@ class QueryIntegrationTests {
 
         @Test
         void openRejectionsWithTheSameCauseAreOneIncident() {
-            String type = "com.example." + Receiver.newId();
+            String type = "com.example." + ReceiverClient.newId();
             for (int i = 0; i < 2; i++) {
-                Map<String, String> headers = Receiver.headers(Receiver.newId());
-                headers.put("ce-type", type);
-                receiver.post("/events", headers, Receiver.data(1, "paid"));
+                Map<String, String> headers = EventBuilder.order().type(type).headers();
+                receiver.post("/events", headers, ReceiverClient.data(1, "paid"));
             }
 
             assertThat(items("/incidents"))
@@ -314,10 +321,10 @@ class QueryIntegrationTests {
 
         @Test
         void chartCountsWhatCame() {
-            String id = Receiver.newId();
-            receiver.binary(id, Receiver.data(1, "paid"));
-            receiver.binary(id, Receiver.data(1, "paid"));
-            receiver.binary(Receiver.newId(), Receiver.data(3, "paid"));
+            String id = ReceiverClient.newId();
+            receiver.binary(id, ReceiverClient.data(1, "paid"));
+            receiver.binary(id, ReceiverClient.data(1, "paid"));
+            receiver.binary(ReceiverClient.newId(), ReceiverClient.data(3, "paid"));
 
             assertThat(receiver.get("/console/chart?hours=24").text())
                     .containsPattern("UTC: [1-9]\\d* accepted")
@@ -327,14 +334,14 @@ class QueryIntegrationTests {
 
         @Test
         void historyHasEverythingAboutOneEvent() {
-            String id = Receiver.newId();
-            receiver.binary(id, Receiver.data(1, "paid"));
-            receiver.binary(id, Receiver.data(1, "void"));
-            receiver.binary(id, Receiver.data(3, "paid"));
+            String id = ReceiverClient.newId();
+            receiver.binary(id, ReceiverClient.data(1, "paid"));
+            receiver.binary(id, ReceiverClient.data(1, "void"));
+            receiver.binary(id, ReceiverClient.data(3, "paid"));
 
             JsonNode history = receiver.get(historyOf(id)).body();
 
-            assertThat(history.at("/event/type").stringValue()).isEqualTo(Receiver.TYPE);
+            assertThat(history.at("/event/type").stringValue()).isEqualTo(ReceiverClient.TYPE);
             assertThat(texts(history.at("/events"), "/data/status")).containsExactly("paid");
             assertThat(texts(history.at("/receipts"), "/consumer"))
                     .containsExactlyInAnyOrder(FIRST, "orders-projection@2");
@@ -349,11 +356,11 @@ class QueryIntegrationTests {
 
         @Test
         void eventIsWrittenAsACloudEventIfAcceptSaysSo() {
-            String id = Receiver.newId();
-            Map<String, String> headers = Receiver.headers(id);
+            String id = ReceiverClient.newId();
+            Map<String, String> headers = ReceiverClient.headers(id);
             headers.put("ce-time", "2026-01-15T10:00:00.123456789+01:00");
             headers.put("ce-sequence", "7");
-            receiver.post("/events", headers, Receiver.data(1, "paid"));
+            receiver.post("/events", headers, ReceiverClient.data(1, "paid"));
 
             Response event = asCloudEvent(id);
 
@@ -369,12 +376,12 @@ class QueryIntegrationTests {
 
         @Test
         void exportHasEachEventOnceOldestFirst() {
-            String source = "urn:checkout:" + Receiver.newId();
+            String source = "urn:checkout:" + ReceiverClient.newId();
             List<String> recorded = new ArrayList<>();
             for (int i = 0; i < 120; i++) {
-                Map<String, String> headers = Receiver.headers("evt-" + i);
-                headers.put("ce-source", source);
-                assertThat(receiver.post("/events", headers, Receiver.data(1 + i % 2, "paid"))
+                Map<String, String> headers =
+                        EventBuilder.order().id("evt-" + i).source(source).headers();
+                assertThat(receiver.post("/events", headers, ReceiverClient.data(1 + i % 2, "paid"))
                                 .status())
                         .isEqualTo(201);
                 recorded.add("evt-" + i);
@@ -398,7 +405,7 @@ class QueryIntegrationTests {
             assertThat(texts(items("/consumers"), "/id")).containsExactly(FIRST, "orders-projection@2");
             JsonNode contract = receiver.get("/consumers/" + FIRST).body();
             assertThat(contract).isEqualTo(items("/consumers").get(0));
-            assertThat(contract.at("/types/0").stringValue()).isEqualTo(Receiver.TYPE);
+            assertThat(contract.at("/types/0").stringValue()).isEqualTo(ReceiverClient.TYPE);
             assertThat(contract.at("/accepts/1/version").intValue()).isEqualTo(2);
             assertThat(contract.at("/reads/0/field").stringValue()).isEqualTo("orderId");
             assertThat(receiver.get("/consumers/nobody@9").line()).isEqualTo("404  not-found");
@@ -406,12 +413,12 @@ class QueryIntegrationTests {
 
         @Test
         void usageCountsEventsBySourceAndSchemaVersion() {
-            String source = "urn:checkout:" + Receiver.newId();
+            String source = "urn:checkout:" + ReceiverClient.newId();
             for (int version : List.of(1, 2, 2, 3)) {
-                Map<String, String> headers = Receiver.headers(Receiver.newId());
-                headers.put("ce-source", source);
-                receiver.post("/events", headers, Receiver.data(version, "paid"));
-                receiver.post("/events", headers, Receiver.data(version, "paid"));
+                Map<String, String> headers =
+                        EventBuilder.order().source(source).headers();
+                receiver.post("/events", headers, ReceiverClient.data(version, "paid"));
+                receiver.post("/events", headers, ReceiverClient.data(version, "paid"));
             }
 
             JsonNode usage = items("/consumers/%s/usage?source=%s".formatted(FIRST, source));
@@ -427,10 +434,10 @@ class QueryIntegrationTests {
         }
 
         private String record(String subject) {
-            String id = Receiver.newId();
-            Map<String, String> headers = Receiver.headers(id);
-            headers.put("ce-subject", subject);
-            assertThat(receiver.post("/events", headers, Receiver.data(1, "paid"))
+            String id = ReceiverClient.newId();
+            Map<String, String> headers =
+                    EventBuilder.order().id(id).subject(subject).headers();
+            assertThat(receiver.post("/events", headers, ReceiverClient.data(1, "paid"))
                             .status())
                     .isEqualTo(201);
             return id;
@@ -449,7 +456,8 @@ class QueryIntegrationTests {
         }
 
         private static String historyOf(String id) {
-            return "/event-history?source=%s&id=%s".formatted(Receiver.encode(Receiver.SOURCE), Receiver.encode(id));
+            return "/event-history?source=%s&id=%s"
+                    .formatted(ReceiverClient.encode(ReceiverClient.SOURCE), ReceiverClient.encode(id));
         }
 
         private Response asCloudEvent(String id) {

@@ -2,9 +2,10 @@ package dev.eventreceipts.operations.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.ReceiverBean;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverBean;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.support.web.Paging;
 import java.lang.reflect.RecordComponent;
 import java.time.Instant;
@@ -28,14 +29,13 @@ class ReceiptFilterIntegrationTests {
     @ReceiverBean
     EventSearch search;
 
-    private final String subject = Receiver.newId();
+    private final String subject = ReceiverClient.newId();
 
     @BeforeEach
     void sendAnAcceptedAndARejectedEvent() {
         for (int version : List.of(1, 99)) {
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
-            headers.put("ce-subject", subject);
-            new Receiver(port).post("/events", headers, Receiver.data(version, "paid"));
+            Map<String, String> headers = EventBuilder.order().subject(subject).headers();
+            new ReceiverClient(port).post("/events", headers, ReceiverClient.data(version, "paid"));
         }
     }
 

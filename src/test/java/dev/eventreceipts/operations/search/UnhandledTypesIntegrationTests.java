@@ -3,12 +3,12 @@ package dev.eventreceipts.operations.search;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.operations.replay.DismissalService;
 import dev.eventreceipts.operations.retention.ManualRetention;
 import dev.eventreceipts.operations.retention.RetentionLimits;
@@ -35,7 +35,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -67,10 +66,9 @@ class UnhandledTypesIntegrationTests {
     abstract static class Cases {
 
         private static final String TOKEN = "a-token-that-gitlab-sends-4711";
-        private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
         private RunningReceiver running;
-        private Receiver ada;
+        private ReceiverClient ada;
         private Path contracts;
 
         abstract String newDatabase();
@@ -92,7 +90,7 @@ class UnhandledTypesIntegrationTests {
                     "--event-receipts.producers.ci.webhook.id={/id}",
                     "--event-receipts.producers.ci.webhook.type={/type}");
             running.cancelTasksOf("RetentionJob");
-            ada = running.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", null));
+            ada = running.client().asOperator("ada");
         }
 
         /** The tests compare totals. */
@@ -237,8 +235,7 @@ class UnhandledTypesIntegrationTests {
             subscribeTo("single, bulk");
             subscribeTo("nothing");
 
-            assertThat(ada.post(single + "/dismiss", JSON, "{\"reason\":\"old\"}")
-                            .status())
+            assertThat(ada.postJson(single + "/dismiss", "{\"reason\":\"old\"}").status())
                     .isEqualTo(200);
             running.bean(DismissalService.class).dismissAll(ofType("bulk"), "ada", "old");
             send("single");
@@ -253,7 +250,7 @@ class UnhandledTypesIntegrationTests {
             String unhandled = send("replayed").at("/rejection");
             subscribeTo("replayed");
 
-            ada.post(unhandled + "/replay", JSON, "{}");
+            ada.postJson(unhandled + "/replay", "{}");
             runRetentionInDays(8);
 
             assertThat(ada.get("/rejections?type=replayed&resolution=open").at("/items/0/consumer"))
@@ -291,7 +288,7 @@ class UnhandledTypesIntegrationTests {
         }
 
         private Response send(String type) {
-            return send(Receiver.newId(), type);
+            return send(ReceiverClient.newId(), type);
         }
 
         /** Sends an event without the field {@code branch}, so that each consumer of its type rejects it. */

@@ -2,9 +2,9 @@ package dev.eventreceipts.outbound.listener;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
 import dev.eventreceipts.autoconfigure.ReceiverContext;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
@@ -23,7 +23,6 @@ import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoCo
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 import org.springframework.util.function.ThrowingConsumer;
@@ -90,31 +89,27 @@ final class Deployment implements AutoCloseable {
         return application;
     }
 
-    Receiver operator() {
-        return new Receiver(port)
-                .below("/event-receipts")
-                .as("Basic " + HttpHeaders.encodeBasicAuth("ada", "secret", UTF_8));
+    ReceiverClient operator() {
+        return new ReceiverClient(port).below("/event-receipts").asOperator("ada", "secret");
     }
 
-    Receiver.Response send(String body) throws GeneralSecurityException {
+    ReceiverClient.Response send(String body) throws GeneralSecurityException {
         long time = Instant.now().getEpochSecond();
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(SECRET.getBytes(UTF_8), "HmacSHA256"));
         String signature = HexFormat.of().formatHex(mac.doFinal((time + "." + body).getBytes(UTF_8)));
         var headers = Map.of("Content-Type", "application/json", "Stripe-Signature", "t=" + time + ",v1=" + signature);
-        return new Receiver(port).post("/event-receipts/webhooks/stripe", headers, body);
+        return new ReceiverClient(port).post("/event-receipts/webhooks/stripe", headers, body);
     }
 
     /** Starts a replay of all stored events that the consumer has not processed. */
     void replay(String consumer) {
         String body = "{\"events\": {\"consumer\": \"%s\"}}".formatted(consumer);
-        operator().post("/replays", Map.of("Content-Type", "application/json"), body);
+        operator().postJson("/replays", body);
     }
 
     /** Logs in to the console, with a browser that has no scripts. */
     HtmlPage open(WebClient browser, String path) throws IOException {
-        browser.getOptions().setJavaScriptEnabled(false);
-        browser.getOptions().setCssEnabled(false);
         String console = "http://127.0.0.1:" + port + "/event-receipts/console";
         HtmlPage login = browser.getPage(console + "/login");
         login.<HtmlInput>getElementByName("username").setValue("ada");

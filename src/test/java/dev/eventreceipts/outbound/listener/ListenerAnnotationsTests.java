@@ -21,6 +21,7 @@ import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.ImmutableReceipt;
 import dev.eventreceipts.core.producer.TestProducers;
+import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
@@ -329,8 +330,10 @@ class ListenerAnnotationsTests {
 
     private static ValidEvent event(String body) {
         var data = JsonValues.parse(body);
-        return new ValidEvent(
-                "1", "urn:a", "a", null, null, null, null, Map.of(), null, data, JsonValues.parse("1"), false, null);
+        return new EventBuilder()
+                .json(data)
+                .schemaVersion(JsonValues.parse("1"))
+                .build();
     }
 
     private Listener find(Object bean) {

@@ -6,11 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.EventInterceptor;
 import dev.eventreceipts.NonRetryableEventException;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -206,7 +205,9 @@ class ListenerCallIntegrationTests {
         String event = """
                 {"id":"evt_%s", "api_version":"2025-03-31.basil", "created":1764547200, "type":"%s",
                  "data":{"object":{"id":"%s"}}}""";
-        assertThat(deployment.send(event.formatted(Receiver.newId(), type, id)).status())
+        assertThat(deployment
+                        .send(event.formatted(ReceiverClient.newId(), type, id))
+                        .status())
                 .isEqualTo(200);
     }
 
@@ -221,6 +222,6 @@ class ListenerCallIntegrationTests {
     }
 
     private static ConditionFactory patiently() {
-        return await().atMost(Duration.ofSeconds(60));
+        return await();
     }
 }

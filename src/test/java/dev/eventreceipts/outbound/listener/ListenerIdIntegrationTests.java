@@ -7,12 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.EventReceipts;
-import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.support.database.DatabaseClock;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -191,6 +190,6 @@ class ListenerIdIntegrationTests {
     }
 
     private static void eventually(Callable<Boolean> condition) {
-        await().atMost(Duration.ofSeconds(40)).until(condition);
+        await().until(condition);
     }
 }

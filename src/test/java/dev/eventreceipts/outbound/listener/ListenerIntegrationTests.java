@@ -1,6 +1,5 @@
 package dev.eventreceipts.outbound.listener;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
@@ -8,10 +7,10 @@ import static org.awaitility.Awaitility.await;
 import dev.eventreceipts.Erasure;
 import dev.eventreceipts.EventReceipts;
 import dev.eventreceipts.NonRetryableEventException;
-import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receipt;
-import dev.eventreceipts.Receiver;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.test.DeliveryResult;
 import dev.eventreceipts.test.WebhookTester;
 import io.cloudevents.CloudEvent;
@@ -38,7 +37,6 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.context.annotation.Import;
-import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.security.crypto.bcrypt.BCrypt;
@@ -65,7 +63,7 @@ import tools.jackson.databind.JsonNode;
             "spring.jpa.open-in-view=false",
             "spring.jpa.properties.jakarta.persistence.validation.mode=none",
             "event-receipts.producers.stripe.secrets=${UNSET_STRIPE_SECRET}",
-            "event-receipts.producers.shop.sources=" + Receiver.SOURCE,
+            "event-receipts.producers.shop.sources=" + ReceiverClient.SOURCE,
             // the SHA-256 of "token"
             "event-receipts.producers.shop.tokens=3c469e9d6c5875d37a43f353d4f88e61fcf812c66eee3457465a40b0da4153e0",
             "event-receipts.operators.ada.role=admin",
@@ -84,8 +82,8 @@ class ListenerIntegrationTests {
     @LocalServerPort
     int port;
 
-    private Receiver producer;
-    private Receiver operator;
+    private ReceiverClient producer;
+    private ReceiverClient operator;
 
     record Invoice(
             String id,
@@ -186,13 +184,13 @@ class ListenerIntegrationTests {
     @BeforeEach
     void connect() {
         database.execute("create table if not exists effect (subject varchar, listener varchar, detail varchar)");
-        producer = new Receiver(port).below("/event-receipts");
-        operator = producer.as("Basic " + HttpHeaders.encodeBasicAuth("ada", "secret", UTF_8));
+        producer = new ReceiverClient(port).below("/event-receipts");
+        operator = producer.asOperator("ada", "secret");
     }
 
     @Test
     void eachListenerGetsAnEventOnce() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         String body = invoicePaid(id, "cus_1", "1200", true);
 
         assertThat(send(body)).isDeliveredTo("book", "archive");
@@ -204,8 +202,8 @@ class ListenerIntegrationTests {
 
     @Test
     void listenerErasesItsOwnEventAfterItsCommit() {
-        String id = "private-" + Receiver.newId();
-        Map<String, String> headers = Receiver.headers(Receiver.newId());
+        String id = "private-" + ReceiverClient.newId();
+        Map<String, String> headers = ReceiverClient.headers(ReceiverClient.newId());
         headers.put("ce-type", "order.placed");
         headers.put("Authorization", "Bearer token");
         String data = "{\"schemaVersion\":1,\"orderId\":\"%s\"}".formatted(id);
@@ -225,7 +223,7 @@ class ListenerIntegrationTests {
     void erasureIsRolledBackWithTheCallersTransaction(
             @Autowired EventReceipts receipts, @Autowired TransactionTemplate transactions) {
         Erasure.Scope scope = Erasure.Scope.byText("cus_staying");
-        assertThat(send(invoicePaid(Receiver.newId(), "cus_staying", "1200", true)))
+        assertThat(send(invoicePaid(ReceiverClient.newId(), "cus_staying", "1200", true)))
                 .isDeliveredTo("book", "archive");
 
         UUID erasure = transactions.execute(status -> {
@@ -238,7 +236,7 @@ class ListenerIntegrationTests {
 
     @Test
     void eventThatDoesNotFitTheRecordIsRejectedWithTheField() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
 
         assertThat(send(invoicePaid(id, "cus_1", "\"1200\"", true)))
                 .isRejectedBy("book", "invalid-data-amountPaid")
@@ -251,7 +249,7 @@ class ListenerIntegrationTests {
 
     @Test
     void listenerRunsWithTheIsolationAndTheTimeoutOfItsAnnotation() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
 
         assertThat(send(invoicePaid(id, "cus_1", "5", true).replace("invoice.paid", "refund.created")))
                 .isDeliveredTo("refund");
@@ -262,7 +260,7 @@ class ListenerIntegrationTests {
     @Test
     @ExtendWith(OutputCaptureExtension.class)
     void eventThatViolatesAConstraintIsRejectedAndStored(CapturedOutput log) {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
 
         assertThat(send(invoicePaid(id, "cus_1", "-5", true).replace("invoice.paid", "refund.created")))
                 .isRejectedBy("refund", "invalid-data-amountPaid");
@@ -275,11 +273,11 @@ class ListenerIntegrationTests {
 
     @Test
     void filteredEventIsRecordedWithoutAMessage(@Autowired EventReceipts receipts) {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
 
         assertThat(send(invoicePaid(id, "cus_1", "1200", false))).isFilteredBy("book");
 
-        Receiver.Response filtered =
+        ReceiverClient.Response filtered =
                 operator.get("/receipts?filtered=true&schemaVersionName=2025-09-30.clover&subject=" + id);
         assertThat(filtered.body().findValuesAsString("filteredBy")).containsExactly("/livemode=true");
         assertThat(filtered.at("/items/0/inputSchemaVersionName")).isEqualTo("2025-09-30.clover");
@@ -291,7 +289,7 @@ class ListenerIntegrationTests {
 
     @Test
     void versionIsShownAsItCame() {
-        send(invoicePaid(Receiver.newId(), "cus_1", "1", true));
+        send(invoicePaid(ReceiverClient.newId(), "cus_1", "1", true));
 
         assertThat(operator.get("/types?type=invoice.paid").body().findValuesAsString("schemaVersion"))
                 .contains("2025-09-30.clover")
@@ -301,7 +299,7 @@ class ListenerIntegrationTests {
 
     @Test
     void nonRetryableExceptionRollsBackAndFailsTheMessage() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
 
         assertThat(send(invoicePaid(id, "unknown", "1", true))).hasFailedIn("book", "no such customer");
 
@@ -312,7 +310,7 @@ class ListenerIntegrationTests {
 
     @Test
     void nonRetryableCauseFailsTheMessageToo() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
 
         assertThat(send(invoicePaid(id, "closed", "1", true))).hasFailedIn("book", "the account is closed");
 
@@ -321,7 +319,7 @@ class ListenerIntegrationTests {
 
     @Test
     void otherExceptionRollsBackAndIsRetried() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
 
         assertThat(send(invoicePaid(id, "flaky", "1", true))).isRetryingIn("book", IOException.class);
 
@@ -331,13 +329,13 @@ class ListenerIntegrationTests {
 
     @Test
     void listenerGetsCloudEventsOnlyFromItsOwnProducer() {
-        String id = Receiver.newId();
-        Map<String, String> headers = new HashMap<>(Receiver.headers(id));
+        String id = ReceiverClient.newId();
+        Map<String, String> headers = new HashMap<>(ReceiverClient.headers(id));
         headers.put("Authorization", "Bearer token");
         String data = "{\"schemaVersion\":1,\"orderId\":\"%s\"}".formatted(id);
 
         headers.put("ce-type", "invoice.paid");
-        Receiver.Response rejected = producer.post("/events", headers, data);
+        ReceiverClient.Response rejected = producer.post("/events", headers, data);
         assertThat(rejected.reason()).isEqualTo("type-not-in-contract");
         assertThat(rejected.at("/detail")).endsWith("subscribes to this event type, but not from this producer.");
         assertThat(operator.get("/incidents").text()).contains(" subscribes to invoice.paid, but not from shop");

@@ -7,11 +7,11 @@ import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
-import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.ledger.ImmutableReceipt;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.TestProducers;
+import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
@@ -202,8 +202,12 @@ class ListenerRegistryTests {
     private static void deliver(Books books, String version, boolean isLive, String members) throws Exception {
         var body = JsonValues.parse("{\"livemode\":%s,\"data\":{\"object\":{%s}}}".formatted(isLive, members));
         var named = JsonValues.parse('"' + version + '"');
-        var event = new ValidEvent(
-                "evt_1", "urn:a", "invoice.paid", null, null, null, null, Map.of(), null, body, named, false, null);
+        var event = new EventBuilder()
+                .id("evt_1")
+                .type("invoice.paid")
+                .json(body)
+                .schemaVersion(named)
+                .build();
         Receipt old = TestReceipts.of("book", Map.of("total", 1));
         var receipt = new ImmutableReceipt(
                 old.id(),
@@ -280,20 +284,7 @@ class ListenerRegistryTests {
                         any.recordedAt(),
                         false,
                         1),
-                new ValidEvent(
-                        "1",
-                        "urn:a",
-                        type,
-                        null,
-                        null,
-                        null,
-                        null,
-                        Map.of(),
-                        null,
-                        JsonValues.parse(data),
-                        null,
-                        false,
-                        null));
+                new EventBuilder().type(type).json(JsonValues.parse(data)).build());
     }
 
     static class Twice {

@@ -2,8 +2,8 @@ package dev.eventreceipts.outbound.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.OnH2;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.fixtures.OnH2;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

@@ -25,6 +25,7 @@ import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.producer.TestProducers;
+import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.test.TestReceipts;
@@ -519,8 +520,10 @@ class OrdinaryTypesTests {
 
     private static ValidEvent event(String data) {
         JsonNode json = JsonValues.parse(data.replace('\'', '"'));
-        return new ValidEvent(
-                "1", "urn:a", "a", null, null, null, null, Map.of(), null, json, JsonValues.parse("1"), false, null);
+        return new EventBuilder()
+                .json(json)
+                .schemaVersion(JsonValues.parse("1"))
+                .build();
     }
 
     private Listener find(Object bean, String... producers) {

@@ -4,14 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.EventOrder;
-import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.RateLimitedException;
 import dev.eventreceipts.Receipt;
-import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RetryLaterException;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.test.TestReceipts;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -51,14 +53,13 @@ import org.springframework.transaction.support.TransactionTemplate;
 @ExtendWith(OutputCaptureExtension.class)
 class OtherSystemsIntegrationTests {
 
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
     private static final List<String> calls = new CopyOnWriteArrayList<>();
     private static final CountDownLatch twentyCalls = new CountDownLatch(20);
     private static final CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
 
     private static WebServer server;
     private static RunningReceiver running;
-    private static Receiver client;
+    private static ReceiverClient client;
     private static JdbcTemplate jdbc;
 
     record Step(int number) {}
@@ -222,9 +223,7 @@ class OtherSystemsIntegrationTests {
 
     @Test
     void pausedConsumerWaitsWithOneWarningWhileAnotherOfItsTargetGoesOn() throws IOException {
-        try (WebClient browser = new WebClient()) {
-            browser.getOptions().setJavaScriptEnabled(false);
-            browser.getOptions().setCssEnabled(false);
+        try (WebClient browser = Browsers.withoutScripts()) {
             HtmlPage page = browser.getPage("http://localhost:" + running.port() + "/console/consumer?id=a");
             page = page.<HtmlButton>querySelector(".pause button").click();
             assertThat(post(client, "/consumers/a/pause")).isEqualTo(200);
@@ -558,17 +557,18 @@ class OtherSystemsIntegrationTests {
         IntStream.range(0, count).forEach(i -> send(client, type, 1, i));
     }
 
-    private static void send(Receiver receiver, String type, int version, int number) {
-        Map<String, String> headers = Receiver.headers(Receiver.newId());
-        headers.put("ce-type", type);
-        headers.put("ce-subject", type.equals("step") ? "key-" + keyOf(number) : "key");
+    private static void send(ReceiverClient receiver, String type, int version, int number) {
+        Map<String, String> headers = EventBuilder.order()
+                .type(type)
+                .subject(type.equals("step") ? "key-" + keyOf(number) : "key")
+                .headers();
         assertThat(receiver.post("/events", headers, "{\"schemaVersion\":%s,\"number\":%s}".formatted(version, number))
                         .status())
                 .isIn(201, 422);
     }
 
-    private static int post(Receiver receiver, String path) {
-        return receiver.post(path, JSON, "").status();
+    private static int post(ReceiverClient receiver, String path) {
+        return receiver.postJson(path, "").status();
     }
 
     private static void sendAsOneList(String consumer, int count) {
@@ -614,6 +614,6 @@ class OtherSystemsIntegrationTests {
     }
 
     private static void eventually(Callable<Boolean> condition) {
-        await().atMost(Duration.ofSeconds(40)).until(condition);
+        await().until(condition);
     }
 }

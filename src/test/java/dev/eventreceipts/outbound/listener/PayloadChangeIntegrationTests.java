@@ -8,10 +8,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.At;
 import dev.eventreceipts.EventOrder;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.operations.replay.DeploymentReplay;
 import dev.eventreceipts.operations.replay.RejectionResolver;
 import dev.eventreceipts.outbound.outbox.Outbox;
@@ -19,10 +20,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.htmlunit.WebClient;
@@ -253,7 +252,7 @@ class PayloadChangeIntegrationTests {
         try (Deployment old = new Deployment(h2, Before.class, "event-receipts.contracts=" + contracts)) {
             old.send(subscription(UPDATED, "sub_file", BASIL));
             eventually(() -> log.getOut().contains("report rejects"));
-            try (WebClient browser = new WebClient()) {
+            try (WebClient browser = Browsers.withoutScripts()) {
                 HtmlPage page = old.open(browser, incident("schema-version-not-accepted", "report", UPDATED));
                 assertThat(text(page, "#fix")).contains("report.yaml").doesNotContain("@At");
             }
@@ -275,7 +274,7 @@ class PayloadChangeIntegrationTests {
         assertThat(shared.send(subscription(UPDATED, "sub_1", BASIL)).reason())
                 .isEqualTo("schema-version-not-accepted");
 
-        try (WebClient browser = new WebClient()) {
+        try (WebClient browser = Browsers.withoutScripts()) {
             HtmlPage page = shared.open(browser, incident("schema-version-not-accepted", "renew", UPDATED));
             assertThat(text(page, ".steps"))
                     .containsSubsequence(
@@ -295,7 +294,7 @@ class PayloadChangeIntegrationTests {
         String type = "customer.subscription.paused";
         shared.send(subscription(type, "sub_4", BASIL));
 
-        try (WebClient browser = new WebClient()) {
+        try (WebClient browser = Browsers.withoutScripts()) {
             HtmlPage page = shared.open(browser, incident("missing-data-currentPeriodEnd", "pause", type));
             assertThat(text(page, ".diff .missing")).contains(OLD_PLACE, "currentPeriodEnd is missing here");
         }
@@ -305,7 +304,7 @@ class PayloadChangeIntegrationTests {
     void consoleAsksForAListenerForAnUnhandledType() throws IOException, GeneralSecurityException {
         shared.send(subscription(DELETED, "sub_9", BASIL));
 
-        try (WebClient browser = new WebClient()) {
+        try (WebClient browser = Browsers.withoutScripts()) {
             HtmlPage page = shared.open(browser, incident("type-not-in-contract", "", DELETED));
 
             assertThat(text(page, "#fix")).contains("@WebhookListener", DELETED, BASIL);
@@ -478,7 +477,7 @@ class PayloadChangeIntegrationTests {
             assertThat(next.operator().get("/rejections?resolution=open").body().findValuesAsString("subject"))
                     .containsExactly("sub_bad");
             assertThat(log).containsPattern("WARN .*The replay of the rejection .* keeps failing");
-            try (WebClient browser = new WebClient()) {
+            try (WebClient browser = Browsers.withoutScripts()) {
                 assertThat(text(next.open(browser, "/activity"), ".timeline"))
                         .contains("started a replay", "the listener renew now accepts stored events");
             }
@@ -486,7 +485,7 @@ class PayloadChangeIntegrationTests {
     }
 
     private static void eventually(Callable<Boolean> condition) {
-        await().atMost(Duration.ofSeconds(40)).until(condition);
+        await().until(condition);
     }
 
     private static String awaitWarning(CapturedOutput log, String event) {
@@ -516,12 +515,12 @@ class PayloadChangeIntegrationTests {
         return contracts.findDeclaration(listener).orElseThrow().text();
     }
 
-    private static Receiver.Response post(Deployment deployment, String path, String json) {
-        return deployment.operator().post(path, Map.of("Content-Type", "application/json"), json);
+    private static ReceiverClient.Response post(Deployment deployment, String path, String json) {
+        return deployment.operator().postJson(path, json);
     }
 
     private static List<String> deploymentsInAuditLog(Deployment deployment) {
-        Receiver.Response entries = deployment.operator().get("/audit?operator=deployment");
+        ReceiverClient.Response entries = deployment.operator().get("/audit?operator=deployment");
         assertThat(entries.status()).isEqualTo(200);
         return entries.body().findValuesAsString("action").stream()
                 .filter(action -> !action.equals("declare-contract"))

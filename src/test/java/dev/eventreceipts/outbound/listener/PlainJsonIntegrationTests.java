@@ -7,9 +7,9 @@ import com.acme.ShopEvents.Paid;
 import com.acme.ShopEvents.Renamed;
 import com.acme.ShopEvents.Unwanted;
 import dev.eventreceipts.EventReceipts;
-import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.autoconfigure.ReceiverContext;
+import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.operations.retention.ManualRetention;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,7 +42,6 @@ import tools.jackson.databind.JsonNode;
  */
 class PlainJsonIntegrationTests {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
     private static final String PAID = "com.acme.ShopEvents$Paid";
     private static final JacksonJsonSerializer<Object> SERIALIZER = new JacksonJsonSerializer<>();
 
@@ -227,18 +226,17 @@ class PlainJsonIntegrationTests {
     }
 
     private static JsonNode awaitRejection(String query) {
-        return await().atMost(PATIENCE)
-                .until(() -> list("/rejections?" + query), found -> !found.isEmpty())
+        return await().until(() -> list("/rejections?" + query), found -> !found.isEmpty())
                 .get(0);
     }
 
     private static void act(String action, JsonNode rejection) {
         String path = "/rejections/" + rejection.path("id").asString() + "/" + action;
-        release.operator().post(path, Map.of("Content-Type", "application/json"), "{\"reason\":\"examined\"}");
+        release.operator().postJson(path, "{\"reason\":\"examined\"}");
     }
 
     private static void awaitEffect(String id) {
-        await().atMost(PATIENCE).until(() -> effects().contains(id));
+        await().until(() -> effects().contains(id));
     }
 
     private static List<String> effects() {

@@ -7,14 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.InstanceTable;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.outbound.listener.PayloadChangeIntegrationTests.After;
 import dev.eventreceipts.outbound.listener.PayloadChangeIntegrationTests.Before;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -44,7 +43,7 @@ class ReadinessIntegrationTests {
 
             assertThatThrownBy(() -> Deployment.start(database, After.class, release -> {
                         assertThat(readRevisions(old)).isEqualTo(revisions);
-                        Receiver.Response early = release.send(subscription(UPDATED, "sub_early", ACACIA));
+                        ReceiverClient.Response early = release.send(subscription(UPDATED, "sub_early", ACACIA));
                         assertThat(early.status()).isEqualTo(503);
                         assertThat(early.reason()).isEqualTo("not-ready");
 
@@ -70,7 +69,7 @@ class ReadinessIntegrationTests {
     void deliveryBeforeTheFirstStartupIsCompleteMissesNoConsumer() throws Exception {
         String database = PostgresServer.newDatabase();
         String event = subscription(UPDATED, "sub_early", ACACIA);
-        var early = new AtomicReference<FutureTask<Receiver.Response>>();
+        var early = new AtomicReference<FutureTask<ReceiverClient.Response>>();
 
         try (Deployment first = Deployment.start(database, Before.class, starting -> {
             assertThat(readRevisions(starting)).isEmpty();
@@ -78,7 +77,7 @@ class ReadinessIntegrationTests {
             new Thread(early.get()).start();
         })) {
             // On a slow machine, the delivery does not wait long enough, and Stripe has to send it again.
-            Receiver.Response response = early.get().get();
+            ReceiverClient.Response response = early.get().get();
             assertThat((response.status() == 503 ? first.send(event) : response).state())
                     .isEqualTo("effect-recorded");
             eventually(() -> readEffects(first).size() == 1);
@@ -135,6 +134,6 @@ class ReadinessIntegrationTests {
     }
 
     private static void eventually(Callable<Boolean> condition) {
-        await().atMost(Duration.ofSeconds(40)).until(condition);
+        await().until(condition);
     }
 }

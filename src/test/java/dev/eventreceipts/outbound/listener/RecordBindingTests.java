@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.eventreceipts.At;
-import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractPart;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.provider.PayloadStyle;
+import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.support.host.Host;
 import java.math.BigDecimal;
 import java.net.URI;
@@ -368,19 +368,9 @@ class RecordBindingTests {
         List<AcceptedVersion> versions = AcceptedVersion.fromNames(List.of("1"));
         var part = new ContractPart(List.of("*"), List.of(), versions, binding.fields(), binding, false);
         var contract = new ConsumerContract("shop", List.of(), 1, null, null, List.of(part));
-        return contract.verdict(new ValidEvent(
-                "1",
-                "urn:a",
-                "a",
-                null,
-                null,
-                null,
-                null,
-                Map.of(),
-                null,
-                JsonValues.parse(body),
-                JsonValues.parse("1"),
-                false,
-                null));
+        return contract.verdict(new EventBuilder()
+                .json(JsonValues.parse(body))
+                .schemaVersion(JsonValues.parse("1"))
+                .build());
     }
 }

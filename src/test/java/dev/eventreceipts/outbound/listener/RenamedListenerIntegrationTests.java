@@ -4,11 +4,11 @@ import static dev.eventreceipts.outbound.listener.StripeEvents.BASIL;
 import static dev.eventreceipts.outbound.listener.StripeEvents.subscription;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.PostgresServer;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.util.Map;
 import org.htmlunit.WebClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -50,7 +50,7 @@ class RenamedListenerIntegrationTests {
             assertThat(old.send(subscription(UPDATED, "sub_1", BASIL)).line()).isEqualTo("200 effect-recorded");
 
             try (Deployment next = new Deployment(database, After.class);
-                    WebClient browser = new WebClient()) {
+                    WebClient browser = Browsers.withoutScripts()) {
                 assertThat(log)
                         .containsPattern("WARN .*The consumer bill is new.*" + WARNING)
                         .doesNotContainPattern("The consumer bill is new.*choose Replay")
@@ -73,9 +73,6 @@ class RenamedListenerIntegrationTests {
 
     private static String previewWarning(Deployment deployment, String consumer) {
         String request = "{\"events\": {\"consumer\": \"%s\"}}".formatted(consumer);
-        return deployment
-                .operator()
-                .post("/replays/preview", Map.of("Content-Type", "application/json"), request)
-                .at("/warning");
+        return deployment.operator().postJson("/replays/preview", request).at("/warning");
     }
 }

@@ -6,16 +6,17 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import dev.eventreceipts.EventOrder;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.Fingerprint;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.operations.replay.DeploymentReplay;
 import dev.eventreceipts.outbound.outbox.Outbox;
 import io.cloudevents.CloudEvent;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -265,7 +266,7 @@ class SchemaEvolutionIntegrationTests {
         instances.add(new Deployment(
                 database,
                 release,
-                "event-receipts.producers.acme.sources=" + Receiver.SOURCE,
+                "event-receipts.producers.acme.sources=" + ReceiverClient.SOURCE,
                 "event-receipts.producers.acme.tokens=" + Fingerprint.sha256(TOKEN.getBytes(UTF_8))));
     }
 
@@ -285,8 +286,7 @@ class SchemaEvolutionIntegrationTests {
 
     /** Returns the response's status, state and reason. */
     private static String send(Deployment instance, String id, String data) {
-        Map<String, String> headers = Receiver.headers(id);
-        headers.put("ce-type", TYPE);
+        Map<String, String> headers = EventBuilder.order().id(id).type(TYPE).headers();
         return instance.operator()
                 .as("Bearer " + TOKEN)
                 .post("/events", headers, data)
@@ -302,7 +302,7 @@ class SchemaEvolutionIntegrationTests {
     }
 
     private static void eventually(ThrowingRunnable assertion) {
-        await().atMost(Duration.ofSeconds(40)).untilAsserted(assertion);
+        await().untilAsserted(assertion);
     }
 
     private List<Effect> effects() {
@@ -339,7 +339,7 @@ class SchemaEvolutionIntegrationTests {
 
     /** The section about the listener's methods on the consumer's page of the console. */
     private static String describeListener(Deployment instance) throws IOException {
-        try (WebClient browser = new WebClient()) {
+        try (WebClient browser = Browsers.withoutScripts()) {
             return instance.open(browser, "/consumer?id=stock")
                     .<DomNode>querySelector("#listener")
                     .getTextContent();

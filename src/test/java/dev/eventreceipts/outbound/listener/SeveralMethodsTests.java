@@ -16,10 +16,12 @@ import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.ImmutableReceipt;
 import dev.eventreceipts.core.producer.TestProducers;
 import dev.eventreceipts.core.revision.Declaration;
+import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import dev.eventreceipts.test.TestReceipts;
+import java.lang.reflect.Method;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +37,7 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.test.util.ReflectionTestUtils;
 import tools.jackson.databind.JsonNode;
 
 /** Methods with one id are one consumer. */
@@ -79,6 +82,20 @@ class SeveralMethodsTests {
         call(listener, event("removed", "{'sku':'a'}"));
 
         assertThat(stock.received).containsExactly(new Counted("a", 1), new CountedV2("a", 2), new Removed("a"));
+    }
+
+    @Test
+    void everyAttributeIsComparedUnlessItBelongsToOneMethod() {
+        List<?> methods = (List<?>) ReflectionTestUtils.getField(findOnly(new Stock()), "methods");
+        Map<String, Object> compared =
+                ReflectionTestUtils.invokeMethod(Listener.class, "attributesOfConsumer", methods.get(0));
+        List<String> known = new ArrayList<>(List.of("id", "type", "versions", "dataschema", "when"));
+        known.addAll(compared.keySet());
+
+        assertThat(WebhookListener.class.getDeclaredMethods())
+                .extracting(Method::getName)
+                .as("Add a new attribute to Listener.attributesOfConsumer, or here if methods may differ in it")
+                .containsExactlyInAnyOrderElementsOf(known);
     }
 
     /** An instance of another release has only the stored revision, and must give the same verdicts. */
@@ -398,20 +415,12 @@ class SeveralMethodsTests {
 
     private static ValidEvent event(String type, @Nullable String dataschema, String data) {
         JsonNode json = JsonValues.parse(data.replace('\'', '"'));
-        return new ValidEvent(
-                "1",
-                "urn:a",
-                type,
-                null,
-                null,
-                dataschema,
-                null,
-                Map.of(),
-                null,
-                json,
-                json.get("schemaVersion"),
-                false,
-                null);
+        return new EventBuilder()
+                .type(type)
+                .dataschema(dataschema)
+                .json(json)
+                .schemaVersion(json.get("schemaVersion"))
+                .build();
     }
 
     private static Listener findOnly(Object bean) {

@@ -3,9 +3,9 @@ package dev.eventreceipts.outbound.listener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.outbound.outbox.Outbox;
 import dev.eventreceipts.support.host.Host;
 import java.security.GeneralSecurityException;
@@ -142,7 +142,7 @@ class SlowListenerIntegrationTests {
     void callThatHasTimedOutFreesItsSlotAndNeverCommits(String database, boolean interrupts, CapturedOutput log)
             throws GeneralSecurityException {
         startOn(
-                database.equals("H2") ? "jdbc:h2:mem:" + Receiver.newId() : PostgresServer.newDatabase(),
+                database.equals("H2") ? "jdbc:h2:mem:" + ReceiverClient.newId() : PostgresServer.newDatabase(),
                 "event-receipts.database.allow-in-memory=true",
                 "spring.datasource.hikari.maximum-pool-size=2",
                 SHORT_TIMEOUT,
@@ -275,7 +275,7 @@ class SlowListenerIntegrationTests {
 
     /** Returns the id that the listener inserts. */
     private String send(String type, Behavior behavior) throws GeneralSecurityException {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         String event = """
                 {"id":"evt_%1$s", "api_version":"2025-03-31.basil", "created":1764547200, "type":"%2$s",
                  "data":{"object":{"id":"%1$s", "behavior":"%3$s"}}}""";
@@ -290,7 +290,7 @@ class SlowListenerIntegrationTests {
 
     private int probe(String group) {
         int port = application().getEnvironment().getRequiredProperty("local.server.port", Integer.class);
-        return new Receiver(port).get("/actuator/health/" + group).status();
+        return new ReceiverClient(port).get("/actuator/health/" + group).status();
     }
 
     private static ConditionFactory patiently() {

@@ -9,10 +9,10 @@ import com.stripe.model.checkout.Session;
 import com.stripe.model.v2.core.EventNotification;
 import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.WebhookListener;
-import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.JsonValues;
 import dev.eventreceipts.core.ledger.ImmutableReceipt;
 import dev.eventreceipts.core.producer.TestProducers;
+import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.outbound.sender.Handler;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
@@ -137,7 +137,7 @@ class StripeBindingTests {
                 .formatted(version == null ? "" : "\"api_version\": \"" + version + "\",", object));
         JsonNode named = version == null ? JsonValues.parse("1") : body.get("api_version");
         var event =
-                new ValidEvent("evt_1", "urn:a", "a", null, null, null, null, Map.of(), null, body, named, false, null);
+                new EventBuilder().id("evt_1").json(body).schemaVersion(named).build();
         var receipt = new ImmutableReceipt(
                 UUID.randomUUID(),
                 "fulfil",

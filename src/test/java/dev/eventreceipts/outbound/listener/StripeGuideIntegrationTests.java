@@ -10,12 +10,11 @@ import com.stripe.exception.StripeException;
 import com.stripe.model.Subscription;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.fixtures.PostgresServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +32,6 @@ import org.springframework.util.StringUtils;
 /** Follows what {@code stripe.md} says about an object's state, merging listeners, and upgrading the SDK. */
 class StripeGuideIntegrationTests {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String CREATED = "customer.subscription.created";
     private static final String UPDATED = "customer.subscription.updated";
     private static final String DELETED = "customer.subscription.deleted";
@@ -145,7 +143,7 @@ class StripeGuideIntegrationTests {
     void eventsBackToBackLeaveEachSubscriptionInItsCurrentState() throws GeneralSecurityException {
         try (Deployment shop = deploy(Subscriptions.class)) {
             change(shop, CREATED, "sub_slow", "incomplete");
-            await().atMost(PATIENCE).until(slowRequest::isDone);
+            await().until(slowRequest::isDone);
             change(shop, DELETED, "sub_slow", "canceled");
             for (int i = 0; i < 20; i++) {
                 change(shop, CREATED, "sub_" + i, "incomplete");
@@ -244,8 +242,7 @@ class StripeGuideIntegrationTests {
 
     private void awaitMessages(String state, int count) {
         String sql = "select count(*) from event_receipts_outbox where state = ?";
-        await().atMost(PATIENCE)
-                .untilAsserted(() -> assertThat(jdbc.queryForObject(sql, Integer.class, state))
-                        .isGreaterThanOrEqualTo(count));
+        await().untilAsserted(() ->
+                assertThat(jdbc.queryForObject(sql, Integer.class, state)).isGreaterThanOrEqualTo(count));
     }
 }

@@ -5,14 +5,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.stripe.Stripe;
 import com.stripe.model.checkout.Session;
-import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.operations.replay.DeploymentReplay;
 import dev.eventreceipts.operations.replay.RejectionResolver;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -151,7 +151,7 @@ class StripeUpgradeIntegrationTests {
                 .toList());
         senders.shutdown();
 
-        await().atMost(Duration.ofSeconds(40)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             shared.bean(RejectionResolver.class).run();
             assertThat(openRejections(shared)).noneMatch(id -> id.startsWith("evt_both"));
             assertThat(effects(shared))
@@ -185,7 +185,7 @@ class StripeUpgradeIntegrationTests {
 
         assertThat(log).containsPattern("WARN .*Shop.fulfil.* " + warning).doesNotContain("Shop.remind:");
         assertThat(awaitLine(log, "evt_body")).contains("Shop.fulfil", warning);
-        try (WebClient browser = new WebClient()) {
+        try (WebClient browser = Browsers.withoutScripts()) {
             assertThat(shared.open(browser, incident("2999-01-01.body"))
                             .querySelector("#fix")
                             .asNormalizedText())
@@ -210,11 +210,11 @@ class StripeUpgradeIntegrationTests {
             send(old, COMPLETED, "unreadable", CURRENT);
             send(old, COMPLETED, "handled", CURRENT);
             send(old, COMPLETED, "handled", OLD);
-            await().atMost(Duration.ofSeconds(40)).until(() -> effects(old).size() == 1);
+            await().until(() -> effects(old).size() == 1);
         }
         try (Deployment next = new Deployment(database, ShopWithSdk.class);
-                WebClient browser = new WebClient()) {
-            await().atMost(Duration.ofSeconds(40)).untilAsserted(() -> {
+                WebClient browser = Browsers.withoutScripts()) {
+            await().untilAsserted(() -> {
                 next.bean(DeploymentReplay.class).run();
                 next.bean(RejectionResolver.class).run();
                 assertThat(openRejections(next)).isEmpty();
@@ -252,7 +252,7 @@ class StripeUpgradeIntegrationTests {
 
     private static String awaitLine(CapturedOutput log, String event) {
         String rejection = "the event " + event + " (";
-        await().atMost(Duration.ofSeconds(40)).until(() -> log.getOut().contains(rejection));
+        await().until(() -> log.getOut().contains(rejection));
         return log.getOut()
                 .lines()
                 .filter(line -> line.contains(rejection))

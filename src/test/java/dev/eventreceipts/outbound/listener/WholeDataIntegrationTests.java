@@ -4,14 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.core.ledger.LedgerRetention;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.support.database.Database;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,17 +54,16 @@ class WholeDataIntegrationTests {
         String database = PostgresServer.newDatabase();
         String[] shop = {
             "event-receipts.producers.shop.tokens=" + Fingerprint.sha256("shop-token".getBytes(UTF_8)),
-            "event-receipts.producers.shop.sources=" + Receiver.SOURCE
+            "event-receipts.producers.shop.sources=" + ReceiverClient.SOURCE
         };
         withoutCode = new Deployment(database, NoListeners.class, shop);
         withCode = new Deployment(database, Orders.class, shop);
-        await().atMost(Duration.ofSeconds(30))
-                .until(() -> withoutCode
-                                .bean(ContractRegistry.class)
-                                .freshIfAvailable()
-                                .all()
-                                .size()
-                        == 5);
+        await().until(() -> withoutCode
+                        .bean(ContractRegistry.class)
+                        .freshIfAvailable()
+                        .all()
+                        .size()
+                == 5);
     }
 
     @AfterAll
@@ -87,10 +85,10 @@ class WholeDataIntegrationTests {
     void otherDataConflictOnEveryInstanceAndAfterRetentionUnlessTheyAreUnread(
             String type, String contentType, String first, String same, String other, int status) {
         for (Deployment instance : List.of(withCode, withoutCode)) {
-            Receiver shop = instance.operator().as("Bearer shop-token");
-            Map<String, String> headers = new HashMap<>(Receiver.headers(Receiver.newId()));
+            ReceiverClient shop = instance.operator().as("Bearer shop-token");
+            Map<String, String> headers = new HashMap<>(ReceiverClient.headers(ReceiverClient.newId()));
             headers.putAll(Map.of("ce-type", type, "Content-Type", contentType));
-            Receiver.Response recorded = shop.post("/events", headers, first);
+            ReceiverClient.Response recorded = shop.post("/events", headers, first);
             assertThat(recorded.line()).isEqualTo("201 effect-recorded");
             assertThat(shop.post("/events", headers, same).status()).isEqualTo(200);
             assertThat(shop.post("/events", headers, other).status()).isEqualTo(status);

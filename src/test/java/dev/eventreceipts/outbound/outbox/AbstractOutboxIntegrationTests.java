@@ -5,17 +5,18 @@ import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
 import dev.eventreceipts.EventHandler;
-import dev.eventreceipts.Project;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.ReceiverBean;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.ReceiverBean;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -70,10 +71,10 @@ abstract class AbstractOutboxIntegrationTests {
     @ReceiverBean
     TargetStatusService reports;
 
-    Receiver receiver;
+    ReceiverClient receiver;
 
     @AutoClose
-    private final WebClient browser = new WebClient();
+    private final WebClient browser = Browsers.withoutScripts();
 
     /** What a target has received. */
     record Request(Map<String, String> headers, String body) {}
@@ -213,32 +214,30 @@ abstract class AbstractOutboxIntegrationTests {
 
     @BeforeEach
     void connect() {
-        receiver = new Receiver(port);
+        receiver = new ReceiverClient(port);
     }
 
     /** @param subject the statuses that the target answers */
     String deliver(String id, String target, String subject) {
-        return deliver(id, target, subject, Receiver.data(1, "paid"));
+        return deliver(id, target, subject, ReceiverClient.data(1, "paid"));
     }
 
     String deliver(String id, String target, String subject, String data) {
-        Map<String, String> headers = Receiver.headers(id);
-        headers.put("ce-type", target);
-        headers.put("ce-subject", subject);
+        Map<String, String> headers =
+                EventBuilder.order().id(id).type(target).subject(subject).headers();
         Response response = receiver.post("/events", headers, data);
         assertThat(response.status()).isLessThan(300);
         return response.at("/receipts/0/id");
     }
 
     Response awaitOutcome(String message, String outcome) {
-        return await().atMost(Duration.ofSeconds(30))
-                .until(
+        return await().until(
                         () -> receiver.get("/messages/" + message),
                         response -> response.at("/outcome").equals(outcome));
     }
 
     List<String> deliverMany(int count, String target, String subject) {
-        return Stream.generate(() -> deliver(Receiver.newId(), target, subject))
+        return Stream.generate(() -> deliver(ReceiverClient.newId(), target, subject))
                 .limit(count)
                 .toList();
     }
@@ -255,8 +254,6 @@ abstract class AbstractOutboxIntegrationTests {
     }
 
     HtmlPage open(String path) throws IOException {
-        browser.getOptions().setJavaScriptEnabled(false);
-        browser.getOptions().setCssEnabled(false);
         return browser.getPage("http://127.0.0.1:" + port + path);
     }
 
@@ -272,7 +269,8 @@ abstract class AbstractOutboxIntegrationTests {
     }
 
     String deliverUntil(String outcome, String target, String subject) {
-        return awaitOutcome(deliver(Receiver.newId(), target, subject), outcome).at("/id");
+        return awaitOutcome(deliver(ReceiverClient.newId(), target, subject), outcome)
+                .at("/id");
     }
 
     String readEvent(String message) throws IOException {
@@ -280,8 +278,7 @@ abstract class AbstractOutboxIntegrationTests {
     }
 
     Response resend(String path) {
-        return receiver.post(
-                path, Map.of("Content-Type", "application/json"), "{\"reason\":\"test\",\"processAgain\":true}");
+        return receiver.postJson(path, "{\"reason\":\"test\",\"processAgain\":true}");
     }
 
     /** Pretends that an earlier configuration has left a message behind. */
@@ -290,9 +287,6 @@ abstract class AbstractOutboxIntegrationTests {
     }
 
     Response decide(String message, String decision) {
-        return receiver.post(
-                "/messages/" + message + "/" + decision,
-                Map.of("Content-Type", "application/json"),
-                "{\"reason\":\"test\"}");
+        return receiver.postJson("/messages/" + message + "/" + decision, "{\"reason\":\"test\"}");
     }
 }

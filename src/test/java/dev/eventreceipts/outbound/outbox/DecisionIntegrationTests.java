@@ -3,16 +3,14 @@ package dev.eventreceipts.outbound.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.ReceiverBean;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverBean;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.operations.search.ReceiptSearch;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -52,15 +50,12 @@ class DecisionIntegrationTests {
                     Stream.generate(() -> new Object[] {UUID.randomUUID()})
                             .limit(2000)
                             .toList());
-            Response response = receiver.post(
-                    "/messages/retry?target=crowd&outcome=failed",
-                    Map.of("Content-Type", "application/json"),
-                    "{\"reason\":\"test\"}");
+            Response response =
+                    receiver.postJson("/messages/retry?target=crowd&outcome=failed", "{\"reason\":\"test\"}");
             assertThat(response.status()).isEqualTo(202);
             // On a slow machine, the background begins before the request has ended.
             assertThat(response.body().path("changed").intValue()).isBetween(1000, 1999);
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> count("crowd", "state = 'pending' and due_at <= current_timestamp") == 2000);
+            await().until(() -> count("crowd", "state = 'pending' and due_at <= current_timestamp") == 2000);
             jdbc.update("delete from event_receipts_outbox where target = 'crowd'");
         }
 
@@ -114,7 +109,7 @@ class DecisionIntegrationTests {
 
         @Test
         void deliveredEventIsSentAgainAfterAWarningWithANewKey() throws IOException {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String message = awaitOutcome(deliver(id, "billing", "200-500-200"), "delivered")
                     .at("/id");
             assertThat(decide(message, "retry").at("/detail")).contains("use resend");
@@ -140,7 +135,7 @@ class DecisionIntegrationTests {
         @Test
         void deliveredEventsAreSentAgainByFilterUnlessTheirDataAreRemoved() throws IOException {
             removeMessages("mail");
-            List<String> ids = List.of(Receiver.newId(), Receiver.newId(), Receiver.newId());
+            List<String> ids = List.of(ReceiverClient.newId(), ReceiverClient.newId(), ReceiverClient.newId());
             List<String> messages =
                     ids.stream().map(id -> deliver(id, "mail", "200")).toList();
             String uncertain = deliverUntil("uncertain", "mail", "500");
@@ -174,7 +169,7 @@ class DecisionIntegrationTests {
 
         @Test
         void listingMergesStatesAndGoesOnBehindMessagesThatDoNotMatch() {
-            String target = Receiver.newId();
+            String target = ReceiverClient.newId();
             List<String> messages = deliverMany(3, "billing", "200");
             for (int i = 0; i < 3; i++) {
                 awaitOutcome(messages.get(i), "delivered");
@@ -202,8 +197,7 @@ class DecisionIntegrationTests {
                 page = receiver.get("/messages" + filter + "&cursor=" + page.at("/next"));
             }
             assertThat(page.at("/items/0/id")).isEqualTo(messages.get(0));
-            receiver.post(
-                    "/messages/dismiss" + filter, Map.of("Content-Type", "application/json"), "{\"reason\":\"test\"}");
+            receiver.postJson("/messages/dismiss" + filter, "{\"reason\":\"test\"}");
             await().untilAsserted(() ->
                     assertThat(count(target, "state = 'dismissed'")).isEqualTo(2));
             jdbc.update("delete from event_receipts_outbox where target = ?", target);
@@ -211,21 +205,20 @@ class DecisionIntegrationTests {
 
         @Test
         void personDecidesAboutAnUnknownOutcome() {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String message = deliver(id, "mail", "500-200");
             awaitOutcome(message, "uncertain");
             assertThat(receiver.get("/messages?outcome=uncertain&target=mail").text())
                     .contains(message);
 
-            Map<String, String> json = Map.of("Content-Type", "application/json");
-            assertThat(receiver.post("/messages/" + message + "/retry", json, "{}")
+            assertThat(receiver.postJson("/messages/" + message + "/retry", "{}")
                             .status())
                     .isEqualTo(400);
-            assertThat(receiver.post("/messages/" + message + "/retry", json, "{\"reason\":\"not sent\"}")
+            assertThat(receiver.postJson("/messages/" + message + "/retry", "{\"reason\":\"not sent\"}")
                             .status())
                     .isEqualTo(200);
             awaitOutcome(message, "delivered");
-            assertThat(receiver.post("/messages/" + message + "/dismiss", json, "{\"reason\":\"x\"}")
+            assertThat(receiver.postJson("/messages/" + message + "/dismiss", "{\"reason\":\"x\"}")
                             .reason())
                     .isEqualTo("message-not-in-state");
             assertThat(receiver.get("/audit?target=/messages/" + message).at("/items/0/reason"))
@@ -235,8 +228,8 @@ class DecisionIntegrationTests {
         @Test
         void statusCountsWhatEachTargetGotAndWhatNeedsADecision() {
             TargetStatus before = reports.find("billing");
-            awaitOutcome(deliver(Receiver.newId(), "billing", "200"), "delivered");
-            awaitOutcome(deliver(Receiver.newId(), "billing", "422"), "failed");
+            awaitOutcome(deliver(ReceiverClient.newId(), "billing", "200"), "delivered");
+            awaitOutcome(deliver(ReceiverClient.newId(), "billing", "422"), "failed");
             TargetStatus after = reports.find("billing");
             assertThat(after.delivered().value()).isEqualTo(before.delivered().value() + 1);
             assertThat(after.unfinished().failed().value())
@@ -246,14 +239,12 @@ class DecisionIntegrationTests {
 
         @Test
         void oneDecisionCoversAllMatchingMessages() {
-            String first = deliver(Receiver.newId(), "billing", "422");
-            String second = deliver(Receiver.newId(), "billing", "422");
+            String first = deliver(ReceiverClient.newId(), "billing", "422");
+            String second = deliver(ReceiverClient.newId(), "billing", "422");
             awaitOutcome(first, "failed");
             awaitOutcome(second, "failed");
-            Response decided = receiver.post(
-                    "/messages/dismiss?outcome=failed&target=billing",
-                    Map.of("Content-Type", "application/json"),
-                    "{\"reason\":\"wrong path\"}");
+            Response decided =
+                    receiver.postJson("/messages/dismiss?outcome=failed&target=billing", "{\"reason\":\"wrong path\"}");
             assertThat(Integer.parseInt(decided.at("/changed"))).isGreaterThanOrEqualTo(2);
             assertThat(receiver.get("/messages/" + second).at("/outcome")).isEqualTo("dismissed");
         }

@@ -3,11 +3,12 @@ package dev.eventreceipts.outbound.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.ReceiverBean;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverBean;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,7 +42,7 @@ class HandlerIntegrationTests {
 
         @Test
         void handlerIsCalledOnceMoreForAResend() {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String message = awaitOutcome(deliver(id, "invoices", "order-1"), "delivered")
                     .at("/id");
             jdbc.update("delete from invoice where event = ?", id);
@@ -55,7 +56,7 @@ class HandlerIntegrationTests {
 
         @Test
         void attemptsWithoutAResultAreLoggedShownAndWaitLongerEachTime(CapturedOutput log) {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String message = awaitOutcome(deliver(id, "invoices", "order-1"), "delivered")
                     .at("/id");
             Map<Integer, Duration> delays = Map.of(4, Duration.ofMinutes(2), 5, Duration.ofMinutes(10));
@@ -85,11 +86,11 @@ class HandlerIntegrationTests {
 
         @Test
         void handlerThatHangsDelaysNoDelivery() {
-            String held = Receiver.newId();
+            String held = ReceiverClient.newId();
             String message = deliver(held, "invoices", "held");
             await().until(() -> HELD.containsKey(held));
-            awaitOutcome(deliver(Receiver.newId(), "billing", "200"), "delivered");
-            awaitOutcome(deliver(Receiver.newId(), "invoices", "order-1"), "delivered");
+            awaitOutcome(deliver(ReceiverClient.newId(), "billing", "200"), "delivered");
+            awaitOutcome(deliver(ReceiverClient.newId(), "invoices", "order-1"), "delivered");
             release(held);
             awaitOutcome(message, "delivered");
         }
@@ -101,14 +102,14 @@ class HandlerIntegrationTests {
                 boolean stops, @ReceiverBean Outbox outbox) {
             removeMessages("invoices");
             deliverMany(20, "invoices", "quick").forEach(message -> awaitOutcome(message, "delivered"));
-            List<String> ids = Stream.generate(Receiver::newId).limit(10).toList();
+            List<String> ids = Stream.generate(ReceiverClient::newId).limit(10).toList();
             String event = """
                     {"specversion":"1.0", "id":"%s", "source":"%s", "type":"invoices", "subject":"held", "data":%s}""";
             receiver.post(
                     "/events",
                     Map.of("Content-Type", "application/cloudevents-batch+json"),
                     ids.stream()
-                            .map(id -> event.formatted(id, Receiver.SOURCE, Receiver.data(1, "paid")))
+                            .map(id -> event.formatted(id, ReceiverClient.SOURCE, ReceiverClient.data(1, "paid")))
                             .toList()
                             .toString());
             await().until(() -> ids.stream().anyMatch(HELD::containsKey));
@@ -128,28 +129,24 @@ class HandlerIntegrationTests {
         @Test
         @Tag("slow")
         void handlerThatHangsIsRolledBackAndItsEventCanBeDismissed() throws IOException {
-            String held = Receiver.newId();
+            String held = ReceiverClient.newId();
             String message = deliver(held, "hasty", "held");
 
-            await().atMost(Duration.ofSeconds(30))
-                    .untilAsserted(() -> assertThat(receiver.get("/messages/" + message)
-                                    .body()
-                                    .path("history")
-                                    .findValuesAsString("answer"))
-                            .contains("An earlier call has still not returned.")
-                            .last()
-                            .asString()
-                            .startsWith("The transaction was rolled back."));
+            await().untilAsserted(() -> assertThat(receiver.get("/messages/" + message)
+                            .body()
+                            .path("history")
+                            .findValuesAsString("answer"))
+                    .contains("An earlier call has still not returned.")
+                    .last()
+                    .asString()
+                    .startsWith("The transaction was rolled back."));
             assertThat(receiver.get("/console/receipts/" + message).text())
-                    .contains("No answer within 2 s")
-                    .doesNotContainPattern("within 2 s</b>\\s*<span");
+                    .containsPattern("hasty\\S*: No answer within 2 s");
             // The handler's row would block this one, or make it a duplicate.
             jdbc.update("insert into invoice values (?)", held);
-            awaitOutcome(deliver(Receiver.newId(), "hasty", "order-1"), "delivered");
+            awaitOutcome(deliver(ReceiverClient.newId(), "hasty", "order-1"), "delivered");
             leaveBehind(message, "state = 'pending', lease = null, due_at = current_timestamp + interval '1' hour");
-            try (WebClient browser = new WebClient()) {
-                browser.getOptions().setJavaScriptEnabled(false);
-                browser.getOptions().setCssEnabled(false);
+            try (WebClient browser = Browsers.withoutScripts()) {
                 HtmlPage page = browser.getPage(receiver.request("/console/receipts/" + message)
                         .build()
                         .uri()
@@ -173,7 +170,7 @@ class HandlerIntegrationTests {
 
         @Test
         void handlerChangesItsTablesExactlyOnce(CapturedOutput log) {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             Response confirmed = awaitOutcome(deliver(id, "invoices", "fail"), "delivered");
             assertThat(confirmed.at("/attempts")).isEqualTo("2");
             assertThat(confirmed.body().path("history").findValuesAsString("result"))

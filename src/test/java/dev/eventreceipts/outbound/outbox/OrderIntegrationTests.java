@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.SqlValues;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -53,7 +54,6 @@ class OrderIntegrationTests {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Duration TIMEOUT_OF_TARGET = Duration.ofSeconds(3);
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
     private static final int NO_ANSWER = 0;
     private static final int BATCH_SIZE = 16;
     private static final String STRICT = "order: { key: customer, mode: strict }";
@@ -149,7 +149,7 @@ class OrderIntegrationTests {
 
         RunningReceiver running;
         private WebServer target;
-        private Receiver receiver;
+        private ReceiverClient receiver;
         private String key;
 
         abstract String newDatabase();
@@ -220,7 +220,7 @@ class OrderIntegrationTests {
 
         @BeforeEach
         void chooseKey() {
-            key = Receiver.newId();
+            key = ReceiverClient.newId();
         }
 
         private void declare(String consumer, String more) {
@@ -269,7 +269,7 @@ class OrderIntegrationTests {
                     {"specversion":"1.0", "id":"%1$s:%2$s", "source":"%3$s", "type":"%4$s", "subject":"%1$s",
                      "time":"%5$s", "data":{"schemaVersion":%6$d, "customer":"%1$s", "revision":%7$d}}""";
             Instant time = SECOND_ZERO.plusMillis(consumer.equals("counted") ? 0 : Math.round(second * 1000));
-            return template.formatted(key, name, Receiver.SOURCE, consumer, time, schemaVersion, (int) second);
+            return template.formatted(key, name, ReceiverClient.SOURCE, consumer, time, schemaVersion, (int) second);
         }
 
         private Response post(String event) {
@@ -291,15 +291,14 @@ class OrderIntegrationTests {
         private void awaitState(String name, String state) {
             UUID id = UUID.fromString(messages.get(key + name).substring("/messages/".length()));
             String select = "select state from event_receipts_outbox where receipt = ?";
-            await().atMost(TIMEOUT)
-                    .untilAsserted(
+            await().untilAsserted(
                             () -> assertThat(running.bean(JdbcTemplate.class).queryForList(select, String.class, id))
                                     .containsExactly(state));
         }
 
         private void decide(String name, String decision) {
-            Response response = receiver.post(
-                    messages.get(key + name) + "/" + decision, JSON, "{\"reason\":\"test\",\"processAgain\":true}");
+            Response response = receiver.postJson(
+                    messages.get(key + name) + "/" + decision, "{\"reason\":\"test\",\"processAgain\":true}");
             assertThat(response.status()).as(response.text()).isEqualTo(200);
         }
 
@@ -441,9 +440,7 @@ class OrderIntegrationTests {
             Response incidents = receiver.get("/target-failures");
             assertThat(incidents.at("/items/0/blockedKeys/0/key")).isEqualTo(key);
             assertThat(incidents.at("/items/0/blockedKeys/0/head/result")).isEqualTo("status 422");
-            try (WebClient browser = new WebClient()) {
-                browser.getOptions().setJavaScriptEnabled(false);
-                browser.getOptions().setCssEnabled(false);
+            try (WebClient browser = Browsers.withoutScripts()) {
                 HtmlPage page = browser.getPage("http://127.0.0.1:" + running.port() + "/console/consumer?target=crm");
                 assertThat(page.asNormalizedText())
                         .contains("The key " + key + " is blocked", "status 422", "2 events are pending behind it");
@@ -494,7 +491,7 @@ class OrderIntegrationTests {
 
         private void erase(String name) {
             String request = "{\"source\":\"%s\", \"id\":\"%s:%s\", \"reason\":\"asked\"}";
-            receiver.post("/erasures", JSON, request.formatted(Receiver.SOURCE, key, name));
+            receiver.postJson("/erasures", request.formatted(ReceiverClient.SOURCE, key, name));
             awaitState(name, "dismissed");
         }
 
@@ -578,7 +575,7 @@ class OrderIntegrationTests {
             expect("newer").answer(200);
             declare("corrected", "order: { key: customer, mode: latest }\nversions: ['*']");
 
-            Response replayed = receiver.post(rejection + "/replay", JSON, "{}");
+            Response replayed = receiver.postJson(rejection + "/replay", "{}");
 
             messages.put(key + "future", "/messages/" + replayed.at("/receipts/0/id"));
             awaitState("future", "superseded");
@@ -593,8 +590,7 @@ class OrderIntegrationTests {
             deliver("tallied", "old", 1);
             deliver("tallied", "older", 0);
 
-            await().atMost(TIMEOUT)
-                    .ignoreExceptions()
+            await().ignoreExceptions()
                     .untilAsserted(() -> assertThat(running.bean(MeterRegistry.class)
                                     .get("event_receipts.outbox.superseded")
                                     .tag("target", "tally")
@@ -662,7 +658,7 @@ class OrderIntegrationTests {
             head.answer(422);
             declare("replayed", "order: { key: customer, mode: strict }\nversions: ['*']");
 
-            assertThat(receiver.post(rejection + "/replay", JSON, "{}").state()).isEqualTo("effect-recorded");
+            assertThat(receiver.postJson(rejection + "/replay", "{}").state()).isEqualTo("effect-recorded");
             awaitState("head", "failed");
             decide("head", "dismiss");
 
@@ -744,7 +740,7 @@ class OrderIntegrationTests {
         }
 
         private void replayInSmallSteps(String selection) {
-            Response response = receiver.post("/replays", JSON, "{%s, \"rate\":20}".formatted(selection));
+            Response response = receiver.postJson("/replays", "{%s, \"rate\":20}".formatted(selection));
             assertThat(response.status()).as(response.text()).isLessThan(300);
         }
 

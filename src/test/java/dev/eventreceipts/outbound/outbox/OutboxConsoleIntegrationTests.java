@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.ReceiverBean;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverBean;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.operations.replay.DismissalService;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import java.io.IOException;
@@ -44,18 +45,15 @@ class OutboxConsoleIntegrationTests {
 
         @Test
         void historyShowsTheStoredOutcomesAndIsNotRedAfterARetry() throws IOException {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String message = deliver(id, "billing", "422-200");
-            String page = "/console/event?source=" + Receiver.SOURCE + "&id=" + id;
+            String page = "/console/event?source=" + ReceiverClient.SOURCE + "&id=" + id;
             jdbc.update(
                     "update event_receipts_outbox set history = replace(history, 'status 422', 'handled') where receipt = ?",
                     UUID.fromString(awaitOutcome(message, "failed").at("/id")));
             assertThat(open(page).querySelectorAll(".timeline .rejected")).hasSize(1);
 
-            receiver.post(
-                    "/messages/retry?target=billing&outcome=failed&id=" + id,
-                    Map.of("Content-Type", "application/json"),
-                    "{\"reason\":\"test\"}");
+            receiver.postJson("/messages/retry?target=billing&outcome=failed&id=" + id, "{\"reason\":\"test\"}");
             awaitOutcome(message, "delivered");
 
             assertThat(open(page).querySelectorAll("main .rejected, main .bad")).isEmpty();
@@ -87,7 +85,7 @@ class OutboxConsoleIntegrationTests {
         @Test
         void eachCauseHasAnAnswerOfTheTargetHoweverOldItIs() throws IOException {
             removeMessages("billing");
-            String old = Receiver.newId();
+            String old = ReceiverClient.newId();
             awaitOutcome(deliver(old, "billing", "wordy"), "failed");
             deliverMany(5, "billing", "400");
             await().until(() -> count("billing", "state = 'failed'") == 6);
@@ -287,25 +285,22 @@ class OutboxConsoleIntegrationTests {
         void replayedEventKeepsItsFirstTimeAndShowsWhoDecidedAmongMany(
                 @ReceiverBean DismissalService dismissals, @Value("${event-receipts.contracts}") String contracts)
                 throws IOException {
-            String replayed = Receiver.newId();
-            String dismissed = Receiver.newId();
-            Map<String, String> json = Map.of("Content-Type", "application/json");
+            String replayed = ReceiverClient.newId();
+            String dismissed = ReceiverClient.newId();
             for (String id : List.of(replayed, dismissed)) {
-                Map<String, String> headers = Receiver.headers(id);
-                headers.put("ce-type", "late");
-                receiver.post("/events", headers, Receiver.data(1, "paid"));
+                Map<String, String> headers =
+                        EventBuilder.order().id(id).type("late").headers();
+                receiver.post("/events", headers, ReceiverClient.data(1, "paid"));
             }
             String firstSeenAt =
                     receiver.items("/rejections", replayed).at("/0/firstSeenAt").asString();
             dismissals.dismissAll(RejectionFilter.ALL.withId(dismissed), "ada", "a test");
             Files.writeString(Path.of(contracts, "late.yaml"), "{ id: late@1, types: [late] }");
-            receiver.post(
-                    "/replays",
-                    json,
-                    "{\"rejections\":{\"type\":\"late\"},\"operator\":\"bob\",\"reason\":\"wanted\"}");
+            receiver.postJson(
+                    "/replays", "{\"rejections\":{\"type\":\"late\"},\"operator\":\"bob\",\"reason\":\"wanted\"}");
             await().until(() -> !receiver.items("/receipts", replayed).isEmpty());
 
-            String event = "/console/event?source=" + Receiver.SOURCE + "&id=";
+            String event = "/console/event?source=" + ReceiverClient.SOURCE + "&id=";
             assertThat(open(event + replayed).asNormalizedText())
                     .containsSubsequence("rejected it", "bob replayed it", "“wanted”", "late@1 accepted it");
             assertThat(open(event + dismissed).asNormalizedText())

@@ -3,10 +3,11 @@ package dev.eventreceipts.outbound.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -208,18 +209,18 @@ class RepairIntegrationTests {
             "superseded, false, superseded"
         })
         void eachStateHasTheSameNameEverywhere(String state, boolean hasFailed, String outcome) throws IOException {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String message =
                     awaitOutcome(deliver(id, "billing", "200"), "delivered").at("/id");
             leaveBehind(
                     message,
                     "state = '%s', due_at = %s, failed_at = %s"
                             .formatted(state, NEVER, hasFailed ? "changed_at" : "null"));
-            Map<String, String> headers = Receiver.headers(id);
-            headers.putAll(Map.of("ce-type", "billing", "ce-subject", "200"));
+            Map<String, String> headers =
+                    EventBuilder.order().id(id).type("billing").subject("200").headers();
 
             assertThat(List.of(
-                            receiver.post("/events", headers, Receiver.data(1, "paid"))
+                            receiver.post("/events", headers, ReceiverClient.data(1, "paid"))
                                     .at("/receipts/0/outcome"),
                             receiver.get("/receipts/" + message).at("/outcome"),
                             receiver.get("/receipts?id=" + id + "&outcome=" + outcome)

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.EventOrder;
-import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receipt;
-import dev.eventreceipts.Receiver;
 import dev.eventreceipts.RetryLaterException;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -115,9 +115,8 @@ class ResumeIntegrationTests {
     }
 
     private static void send(int number) {
-        Map<String, String> headers = Receiver.headers(Receiver.newId());
-        headers.put("ce-type", "step");
-        headers.put("ce-subject", "key");
+        Map<String, String> headers =
+                EventBuilder.order().type("step").subject("key").headers();
         assertThat(worker.client()
                         .post("/events", headers, "{\"schemaVersion\":1,\"number\":%s}".formatted(number))
                         .status())

@@ -3,13 +3,12 @@ package dev.eventreceipts.outbound.outbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.Map;
 import java.util.UUID;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.Nested;
@@ -70,10 +69,8 @@ class RoutingIntegrationTests {
                     .contains("the consumer gone@1 has no target", "add deliver-to");
             await().untilAsserted(() -> assertThat(log).contains("Events of gone@1 cannot be delivered"));
             assertThat(decide(message, "retry").at("/detail")).contains("gone@1 has no target");
-            Response retried = receiver.post(
-                    "/messages/retry?target=gone&outcome=pending",
-                    Map.of("Content-Type", "application/json"),
-                    "{\"reason\":\"test\"}");
+            Response retried =
+                    receiver.postJson("/messages/retry?target=gone&outcome=pending", "{\"reason\":\"test\"}");
             assertThat(retried.at("/changed")).isEqualTo("0");
             HtmlPage incident = open("/console/consumer?id=gone@1");
             assertThat(incident.asNormalizedText()).contains("add deliver-to").doesNotContain("Retry");
@@ -85,17 +82,15 @@ class RoutingIntegrationTests {
         }
 
         private void replay(Instant from) {
-            Response started = receiver.post(
-                    "/replays",
-                    Map.of("Content-Type", "application/json"),
-                    "{\"events\": {\"consumer\": \"billing@1\", \"from\": \"%s\"}}".formatted(from));
+            Response started = receiver.postJson(
+                    "/replays", "{\"events\": {\"consumer\": \"billing@1\", \"from\": \"%s\"}}".formatted(from));
             await().until(() -> receiver.get(started.at("/href")).state().equals("finished"));
         }
 
         @Test
         void replayDeliversOnlyOnRequestAndOnce() {
             Instant start = Instant.now();
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String message = deliver(id, "billing", "200");
             awaitOutcome(message, "delivered");
             jdbc.update(
@@ -111,7 +106,7 @@ class RoutingIntegrationTests {
 
         @Test
         void resendGoesToTheCurrentTargetOfTheConsumer() {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String message =
                     awaitOutcome(deliver(id, "billing", "200"), "delivered").at("/id");
             leaveBehind(message, "target = 'former'");

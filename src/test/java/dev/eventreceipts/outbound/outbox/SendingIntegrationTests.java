@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.standardwebhooks.Webhook;
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.ReceiverBean;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverBean;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.SqlValues;
@@ -296,16 +296,16 @@ class SendingIntegrationTests {
 
         @Test
         void recordedEventArrivesOnceAsItWasReceived() {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String message = deliver(id, "billing", "200");
             assertThat(deliver(id, "billing", "200")).isEqualTo(message);
             awaitOutcome(message, "delivered");
             assertThat(REQUESTS.get(id)).singleElement().satisfies(request -> {
                 assertThat(request.headers())
                         .containsEntry("idempotency-key", "\"" + message + "\"")
-                        .containsEntry("ce-source", Receiver.SOURCE)
+                        .containsEntry("ce-source", ReceiverClient.SOURCE)
                         .containsEntry("content-type", "application/json");
-                assertThat(request.body()).isEqualTo(Receiver.data(1, "paid"));
+                assertThat(request.body()).isEqualTo(ReceiverClient.data(1, "paid"));
             });
             assertThat(receiver.items("/receipts", id).at("/0/outcome").asString())
                     .isEqualTo("delivered");
@@ -313,12 +313,14 @@ class SendingIntegrationTests {
 
         @Test
         void extensionArrivesAsAHeader() {
-            String id = Receiver.newId();
-            Map<String, String> headers = Receiver.headers(id);
+            String id = ReceiverClient.newId();
+            Map<String, String> headers = ReceiverClient.headers(id);
             headers.putAll(Map.of("ce-type", "billing", "ce-subject", "200", "ce-shop", "tea.example"));
 
             awaitOutcome(
-                    receiver.post("/events", headers, Receiver.data(1, "paid")).at("/receipts/0/id"), "delivered");
+                    receiver.post("/events", headers, ReceiverClient.data(1, "paid"))
+                            .at("/receipts/0/id"),
+                    "delivered");
 
             assertThat(REQUESTS.get(id).get(0).headers()).containsEntry("ce-shop", "tea.example");
         }
@@ -338,7 +340,7 @@ class SendingIntegrationTests {
             "impatient, endless, delivered, 1",
         })
         void answerDecidesWhatHappensNext(String target, String statuses, String outcome, int requests) {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             awaitOutcome(deliver(id, target, statuses), outcome);
             assertThat(REQUESTS.get(id)).hasSize(requests);
             assertThat(REQUESTS.get(id).stream().map(each -> each.headers().get("idempotency-key")))
@@ -375,7 +377,7 @@ class SendingIntegrationTests {
 
         @Test
         void newMessagesGoFirstAndRetriesGetEveryFourthTurn() {
-            String held = Receiver.newId();
+            String held = ReceiverClient.newId();
             deliver(held, "serial", "held");
             await().until(() -> HELD.containsKey(held));
             removeMessages("serial");
@@ -392,7 +394,7 @@ class SendingIntegrationTests {
 
         @Test
         void requestWithoutAnAnswerInTimeIsUncertainAndIsNotRepeated() {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             assertThat(awaitOutcome(deliver(id, "impatient", "held"), "uncertain")
                             .at("/result"))
                     .isEqualTo("No answer within 2 s");
@@ -409,7 +411,7 @@ class SendingIntegrationTests {
         void targetGetsARenamedFieldAlsoAtItsOldPlaceUnlessItAsksForTheOriginal() throws Exception {
             String received = "{\"schemaVersion\": 2, \"orderNumber\": \"A-7\"}";
             String adapted = "{\"schemaVersion\":2,\"orderNumber\":\"A-7\",\"orderId\":\"A-7\"}";
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             for (String target : List.of("mail", "verbatim", "invoices")) {
                 awaitOutcome(deliver(id + target, target, "200", received), "delivered");
             }
@@ -426,7 +428,7 @@ class SendingIntegrationTests {
 
         @Test
         void receiptIsSignedAndEqualInAllRequests() throws Exception {
-            String message = deliver(Receiver.newId(), "signed", "order-1");
+            String message = deliver(ReceiverClient.newId(), "signed", "order-1");
             Response confirmed = awaitOutcome(message, "delivered");
             Request request =
                     REQUESTS.getOrDefault("\"" + message + "\"", List.of()).get(0);
@@ -450,8 +452,8 @@ class SendingIntegrationTests {
 
         @Test
         void lateResultCountsUnlessSomebodyHasDecided() {
-            String uncertain = Receiver.newId();
-            String dismissed = Receiver.newId();
+            String uncertain = ReceiverClient.newId();
+            String dismissed = ReceiverClient.newId();
             String first = expire(uncertain);
             String second = expire(dismissed);
             assertThat(decide(second, "dismiss").status()).isEqualTo(200);

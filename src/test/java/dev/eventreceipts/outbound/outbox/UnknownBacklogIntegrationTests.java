@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.outbound.outbox.LeaseQuota.Queue;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.web.CappedCount;

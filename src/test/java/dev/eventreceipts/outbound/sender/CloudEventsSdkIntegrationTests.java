@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import io.cloudevents.CloudEvent;
 import io.cloudevents.core.builder.CloudEventBuilder;
 import io.cloudevents.core.message.Encoding;
@@ -20,7 +20,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -124,7 +123,7 @@ class CloudEventsSdkIntegrationTests {
 
     private static CloudEventBuilder newEvent() {
         return CloudEventBuilder.v1()
-                .withId(Receiver.newId())
+                .withId(ReceiverClient.newId())
                 .withSource(URI.create("urn:shop"))
                 .withType("plain");
     }
@@ -132,7 +131,7 @@ class CloudEventsSdkIntegrationTests {
     /** Returns the event as the target has read it. */
     private static CloudEvent deliver(CloudEvent event, Encoding mode) {
         assertThat(send(event, mode)).isEqualTo("201 effect-recorded");
-        await().atMost(Duration.ofSeconds(30)).until(() -> delivered.containsKey(event.getId()));
+        await().until(() -> delivered.containsKey(event.getId()));
         return delivered.get(event.getId());
     }
 

@@ -4,10 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.Project;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -17,7 +18,6 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -163,7 +163,7 @@ class TargetConnectionIntegrationTests {
         assertThat(SEEN).containsExactly("127.0.0.1 POST /");
         Files.writeString(
                 directory.resolve("hosts"), "127.0.0.1 localhost shop_billing impostor\n" + address + " moving\n");
-        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
+        await().untilAsserted(() -> {
             deliver("moving", "order");
             assertThat(SEEN).containsExactly(address + " POST /");
         });
@@ -172,13 +172,12 @@ class TargetConnectionIntegrationTests {
     /** Returns the event's message after an attempt. */
     private static Response deliver(String target, String subject) {
         SEEN.clear();
-        Map<String, String> headers = Receiver.headers(Receiver.newId());
-        headers.put("ce-type", target);
-        headers.put("ce-subject", subject);
-        Receiver client = receiver.client();
-        String id = client.post("/events", headers, Receiver.data(1, "paid")).at("/receipts/0/id");
-        return await().atMost(Duration.ofSeconds(30))
-                .until(
+        Map<String, String> headers =
+                EventBuilder.order().type(target).subject(subject).headers();
+        ReceiverClient client = receiver.client();
+        String id =
+                client.post("/events", headers, ReceiverClient.data(1, "paid")).at("/receipts/0/id");
+        return await().until(
                         () -> client.get("/messages/" + id),
                         message -> !message.at("/outcome").equals("pending"));
     }

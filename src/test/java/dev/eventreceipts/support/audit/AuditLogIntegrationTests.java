@@ -3,10 +3,10 @@ package dev.eventreceipts.support.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.OnPostgres;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.ReceiverBean;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverBean;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
@@ -69,7 +69,7 @@ class AuditLogIntegrationTests {
                     .singleElement()
                     .isEqualTo(all.get(2));
             for (String unclear : List.of("?who=ada", "?limit=0", "?from=yesterday", "?cursor=x")) {
-                assertThat(new Receiver(port).get("/audit" + unclear).line())
+                assertThat(new ReceiverClient(port).get("/audit" + unclear).line())
                         .as(unclear)
                         .isEqualTo("400  invalid-parameter");
             }
@@ -91,7 +91,7 @@ class AuditLogIntegrationTests {
         }
 
         private JsonNode get(String query) {
-            return new Receiver(port).get("/audit" + query).body();
+            return new ReceiverClient(port).get("/audit" + query).body();
         }
     }
 }

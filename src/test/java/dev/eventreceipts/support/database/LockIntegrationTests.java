@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.Erasure;
-import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receipt;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.operations.retention.ErasureService;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -54,7 +54,7 @@ class LockIntegrationTests {
             this.jdbc = jdbc;
         }
 
-        @WebhookListener(id = "book", type = Receiver.TYPE, key = "subject", timeout = "2m")
+        @WebhookListener(id = "book", type = ReceiverClient.TYPE, key = "subject", timeout = "2m")
         void book(Receipt receipt) {
             jdbc.execute("set transaction isolation level repeatable read"); // This must precede all queries.
             jdbc.update("insert into booked values (?, (" + LIMIT + "))", receipt.eventId());
@@ -98,10 +98,9 @@ class LockIntegrationTests {
 
         deliver();
 
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(observer.queryForList(
-                                "select idle_limit from event_receipts_traffic_minute", String.class))
-                        .containsOnly("30s"));
+        await().untilAsserted(() -> assertThat(
+                        observer.queryForList("select idle_limit from event_receipts_traffic_minute", String.class))
+                .containsOnly("30s"));
     }
 
     @Test
@@ -179,12 +178,10 @@ class LockIntegrationTests {
 
             assertThat(observer.queryForList("select failed_steps from event_receipts_job", Integer.class))
                     .containsExactly(0);
-            await().atMost(Duration.ofSeconds(30))
-                    .until(() -> log.getAll().contains("Job %s makes no progress".formatted(job)));
+            await().until(() -> log.getAll().contains("Job %s makes no progress".formatted(job)));
         }
-        await().atMost(Duration.ofSeconds(30))
-                .until(() ->
-                        running.client().get("/erasures/" + job).at("/state").equals("finished"));
+        await().until(() ->
+                running.client().get("/erasures/" + job).at("/state").equals("finished"));
         assertThat(log).doesNotContain("A step of job");
     }
 
@@ -194,7 +191,7 @@ class LockIntegrationTests {
                 select xact_start::text from pg_stat_activity
                 where wait_event_type = 'Lock' and datname = current_database() and strpos(query, ?) > 0""";
         Set<String> transactions = new HashSet<>();
-        await().atMost(Duration.ofSeconds(30)).until(() -> {
+        await().until(() -> {
             transactions.addAll(observer.queryForList(waiting, String.class, table));
             return transactions.size() > 1;
         });
@@ -218,16 +215,15 @@ class LockIntegrationTests {
     }
 
     private static String deliver() {
-        String id = Receiver.newId();
-        assertThat(running.client().binary(id, Receiver.data(1, "paid")).status())
+        String id = ReceiverClient.newId();
+        assertThat(running.client().binary(id, ReceiverClient.data(1, "paid")).status())
                 .isEqualTo(201);
         return id;
     }
 
     /** Returns the limit that the listener's transaction had. */
     private static String awaitBooking(String id) {
-        return await().atMost(Duration.ofSeconds(30))
-                .until(
+        return await().until(
                         () -> observer.queryForList("select idle_limit from booked where event = ?", String.class, id),
                         found -> !found.isEmpty())
                 .get(0);

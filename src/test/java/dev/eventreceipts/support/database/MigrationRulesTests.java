@@ -2,7 +2,7 @@ package dev.eventreceipts.support.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.Project;
+import dev.eventreceipts.fixtures.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.Together;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.Together;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -78,7 +78,7 @@ class MigrationsIntegrationTests {
         lateChecksSchema.remove();
         lateChecksLock.awaitHits(1);
         lateChecksLock.step();
-        await().atMost(TIMEOUT).until(() -> late.isDone() || lateChecksLock.hits.get() > 1);
+        await().until(() -> late.isDone() || lateChecksLock.hits.get() > 1);
         lateChecksLock.remove();
         earlyUnlocks.remove();
 
@@ -220,7 +220,7 @@ class MigrationsIntegrationTests {
             awaitWaiting("create index");
             var second = startNextVersion(NEW_INDEX);
 
-            await().atMost(TIMEOUT).until(() -> output.getAll().contains("Waiting for another instance to finish"));
+            await().until(() -> output.getAll().contains("Waiting for another instance to finish"));
             writer.rollback();
 
             assertThat(CompletableFuture.allOf(first, second)).succeedsWithin(TIMEOUT);
@@ -300,8 +300,7 @@ class MigrationsIntegrationTests {
         String waiting = """
                 select pid from pg_stat_activity
                 where datname = current_database() and wait_event_type = 'Lock' and query ^@ ?""";
-        return await().atMost(TIMEOUT)
-                .until(() -> jdbc.queryForList(waiting, Integer.class, statement), ids -> !ids.isEmpty())
+        return await().until(() -> jdbc.queryForList(waiting, Integer.class, statement), ids -> !ids.isEmpty())
                 .get(0);
     }
 
@@ -312,7 +311,7 @@ class MigrationsIntegrationTests {
 
     private static void assertAcceptsAnEvent(RunningReceiver receiver) {
         assertThat(receiver.client()
-                        .binary(Receiver.newId(), Receiver.data(1, "paid"))
+                        .binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
                         .status())
                 .isEqualTo(201);
     }

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.eventreceipts.PostgresServer;
 import dev.eventreceipts.Receipt;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.detection.IncidentDetector;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -175,7 +176,7 @@ class SharedDatabaseIntegrationTests {
     @Test
     void transactionSeesAMessageThatArrivesAfterItsFirstStatement() {
         List<?> found = database.inWriteTransaction(() -> {
-            String message = deliver(Receiver.newId(), "serializable").at("/receipts/0/id");
+            String message = deliver(ReceiverClient.newId(), "serializable").at("/receipts/0/id");
             return database.shared()
                     .jdbc()
                     .queryForList("select 1 from event_receipts_outbox where receipt = ?::uuid", message);
@@ -223,7 +224,7 @@ class SharedDatabaseIntegrationTests {
     @ParameterizedTest
     @ValueSource(strings = {"read-committed", "repeatable-read", "serializable"})
     void listenerThatLosesItsLeaseTakesEffectOnceAtItsOwnLevel(String level) {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         INTERFERENCES.put(
                 id,
                 receipt -> PostgresServer.execute(
@@ -241,10 +242,11 @@ class SharedDatabaseIntegrationTests {
     @ParameterizedTest
     @ValueSource(strings = {"read-committed", "repeatable-read", "serializable"})
     void confirmationReleasesAnEventOfItsKeyThatArrivedDuringTheCall(String level) {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         var next = new CompletableFuture<String>();
         INTERFERENCES.put(
-                id, receipt -> next.complete(deliver(Receiver.newId(), level).at("/receipts/0/id")));
+                id,
+                receipt -> next.complete(deliver(ReceiverClient.newId(), level).at("/receipts/0/id")));
 
         deliver(id, level);
 
@@ -254,7 +256,7 @@ class SharedDatabaseIntegrationTests {
 
     @Test
     void receiptIsReadFromThePrimary() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         String receipt = deliver(id, "serializable").at("/receipts/0/href");
 
         assertThat(running.client().get(receipt).status()).isEqualTo(200);
@@ -295,7 +297,7 @@ class SharedDatabaseIntegrationTests {
             var result = CompletableFuture.runAsync(work);
             String waiting =
                     "select 1 from pg_stat_activity where wait_event_type in ('Lock', 'Extension') and query ^@ 'update counter'";
-            await().atMost(TIMEOUT).until(() -> !observer.queryForList(waiting).isEmpty());
+            await().until(() -> !observer.queryForList(waiting).isEmpty());
             statement.execute("commit");
             return result;
         }
@@ -304,8 +306,7 @@ class SharedDatabaseIntegrationTests {
     /** Waits until the message is delivered, and returns how many attempts that took. */
     private static int awaitAttempts(String message) {
         String sql = "select attempts from event_receipts_outbox where receipt = ?::uuid and state = 'confirmed'";
-        return await().atMost(TIMEOUT)
-                .until(() -> observer.queryForList(sql, Integer.class, message), found -> !found.isEmpty())
+        return await().until(() -> observer.queryForList(sql, Integer.class, message), found -> !found.isEmpty())
                 .get(0);
     }
 
@@ -317,11 +318,10 @@ class SharedDatabaseIntegrationTests {
         return jdbc.queryForList(LEVEL, String.class).get(0);
     }
 
-    private static Receiver.Response deliver(String id, String type) {
-        Map<String, String> headers = Receiver.headers(id);
-        headers.put("ce-type", type);
-        headers.put("ce-subject", "one-key");
-        Receiver.Response response = running.client().post("/events", headers, Receiver.data(1, "paid"));
+    private static ReceiverClient.Response deliver(String id, String type) {
+        Map<String, String> headers =
+                EventBuilder.order().id(id).type(type).subject("one-key").headers();
+        ReceiverClient.Response response = running.client().post("/events", headers, ReceiverClient.data(1, "paid"));
         assertThat(response.status()).isEqualTo(201);
         return response;
     }

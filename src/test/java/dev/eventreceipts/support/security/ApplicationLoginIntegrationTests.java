@@ -5,10 +5,11 @@ import static dev.eventreceipts.support.security.Browser.click;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import jakarta.servlet.Filter;
 import java.io.IOException;
 import java.util.Map;
@@ -54,7 +55,7 @@ class ApplicationLoginIntegrationTests {
     private static final String PATH = "/event-receipts";
 
     private static ConfigurableApplicationContext application;
-    private static Receiver receiver;
+    private static ReceiverClient receiver;
     private static String console;
 
     private final Browser browser = new Browser();
@@ -134,7 +135,7 @@ class ApplicationLoginIntegrationTests {
     static void startWithAuthorities() {
         application =
                 start("event-receipts.authorities.viewer=ROLE_SUPPORT", "event-receipts.authorities.admin=ROLE_ADMIN");
-        receiver = new Receiver(port(application)).below(PATH);
+        receiver = new ReceiverClient(port(application)).below(PATH);
         console = "http://localhost:" + port(application) + PATH + "/console";
     }
 
@@ -150,10 +151,13 @@ class ApplicationLoginIntegrationTests {
 
     /** Returns the page of an event that no contract accepts. */
     private static String deliverUnknownEvent() {
-        String id = Receiver.newId();
-        Map<String, String> headers = Receiver.headers(id);
-        headers.putAll(Map.of("ce-source", "urn:checkout:shop:1", "ce-type", "unknown"));
-        Response rejected = receiver.as("Bearer shop-token").post("/events", headers, Receiver.data(1, "paid"));
+        String id = ReceiverClient.newId();
+        Map<String, String> headers = EventBuilder.order()
+                .id(id)
+                .source("urn:checkout:shop:1")
+                .type("unknown")
+                .headers();
+        Response rejected = receiver.as("Bearer shop-token").post("/events", headers, ReceiverClient.data(1, "paid"));
         assertThat(rejected.status()).isEqualTo(422);
         return console + "/event?source=urn:checkout:shop:1&id=" + id;
     }
@@ -189,7 +193,7 @@ class ApplicationLoginIntegrationTests {
         Page page = browser.logIn(console, "carl");
 
         assertThat(page.getWebResponse().getStatusCode()).isEqualTo(403);
-        Receiver stranger = receiver.withoutValidation(); // The application's own security answers.
+        ReceiverClient stranger = receiver.withoutValidation(); // The application's own security answers.
         assertThat(stranger.get("/receipts").status()).isEqualTo(302);
         assertThat(stranger.as(basic("nobody")).get("/receipts").status()).isEqualTo(401);
     }
@@ -199,8 +203,8 @@ class ApplicationLoginIntegrationTests {
         try (var other = start()) {
             String base = "http://localhost:" + port(other);
             assertThat(log)
-                    .contains("security rules do not apply to /event-receipts/**")
-                    .doesNotContain("set event-receipts.authorities");
+                    .containsPattern(
+                            "(?m)INFO .*security rules do not apply to /event-receipts/\\*\\*: the receiver has a login of its own$");
 
             browser.logIn(base + "/home", "alice");
             String cookie = browser.cookie("SESSION");

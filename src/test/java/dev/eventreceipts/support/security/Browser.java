@@ -1,5 +1,6 @@
 package dev.eventreceipts.support.security;
 
+import dev.eventreceipts.fixtures.Browsers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -12,13 +13,11 @@ import org.htmlunit.html.HtmlPage;
 /** A browser without scripts. */
 final class Browser implements AutoCloseable {
 
-    private final WebClient client = new WebClient();
+    private final WebClient client = Browsers.withoutScripts();
 
     Browser() {
         client.getOptions().setThrowExceptionOnFailingStatusCode(false);
         client.getOptions().setPrintContentOnFailingStatusCode(false);
-        client.getOptions().setJavaScriptEnabled(false);
-        client.getOptions().setCssEnabled(false);
     }
 
     /** The {@code Authorization} header of a user whose password is made of the name. */

@@ -14,7 +14,7 @@ import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.SignedJWT;
-import dev.eventreceipts.WebServer;
+import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.support.web.ProblemException;
 import java.io.IOException;
 import java.time.Instant;

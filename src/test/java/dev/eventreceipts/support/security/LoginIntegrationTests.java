@@ -5,18 +5,18 @@ import static dev.eventreceipts.support.security.Browser.click;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.OpenIdProvider;
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.RawHttp;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RoundRobin;
-import dev.eventreceipts.RunningReceiver;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OpenIdProvider;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.RawHttp;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RoundRobin;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,14 +42,13 @@ class LoginIntegrationTests {
 
     private static final String SECURED = "--spring.config.additional-location=classpath:secured.yaml";
     private static final String SESSION = "EVENT-RECEIPTS-SESSION";
-    private static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
 
     private static String url;
     private static JdbcTemplate database;
     private static OpenIdProvider provider;
     private static RunningReceiver first;
     private static RoundRobin balancer;
-    private static Receiver stranger;
+    private static ReceiverClient stranger;
     private static String console;
 
     private final Browser browser = new Browser();
@@ -67,10 +66,9 @@ class LoginIntegrationTests {
         console = balancer.url() + "/console";
 
         // On a busy machine, the provider's first answers take longer than an instance waits for keys.
-        Receiver script = stranger.as(provider.bearer("ci", "support"));
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> script.get("/receipts").status() == 200
-                        && script.get("/receipts").status() == 200);
+        ReceiverClient script = stranger.as(provider.bearer("ci", "support"));
+        await().until(() -> script.get("/receipts").status() == 200
+                && script.get("/receipts").status() == 200);
     }
 
     @AfterEach
@@ -89,14 +87,14 @@ class LoginIntegrationTests {
         return click(browser.open(page), "single sign-on");
     }
 
-    private static int statusWith(String cookie, Receiver receiver) {
+    private static int statusWith(String cookie, ReceiverClient receiver) {
         return receiver.send(
                         receiver.request("/receipts").header("Cookie", cookie).build())
                 .status();
     }
 
-    private static Response startReplay(Receiver receiver) {
-        return receiver.post("/replays", JSON, "{\"rejections\":{}}");
+    private static Response startReplay(ReceiverClient receiver) {
+        return receiver.postJson("/replays", "{\"rejections\":{}}");
     }
 
     @Test
@@ -256,14 +254,14 @@ class LoginIntegrationTests {
     void apiAcceptsTokensAndTheClaimDecidesTheRole() {
         assertThat(startReplay(stranger.as(provider.bearer("ci", "on-call"))).status())
                 .isEqualTo(202);
-        Receiver support = stranger.as(provider.bearer("sam", "support"));
+        ReceiverClient support = stranger.as(provider.bearer("sam", "support"));
         assertThat(support.get("/receipts").status()).isEqualTo(200);
         assertThat(startReplay(support).status()).isEqualTo(403);
         assertThat(stranger.as(provider.bearer("mallory", "staff"))
                         .get("/receipts")
                         .status())
                 .isEqualTo(403);
-        assertThat(support.binary("x", Receiver.data(1, "paid")).status()).isEqualTo(401);
+        assertThat(support.binary("x", ReceiverClient.data(1, "paid")).status()).isEqualTo(401);
     }
 
     @Test
@@ -287,12 +285,12 @@ class LoginIntegrationTests {
     @Test
     void roleMetricsReadsMetricsAndHealthAlone() {
         for (String credentials : List.of(basic("eve"), provider.bearer("prometheus", "monitoring"))) {
-            Receiver monitor = stranger.as(credentials);
+            ReceiverClient monitor = stranger.as(credentials);
             assertThat(List.of("/actuator/prometheus", "/actuator/metrics/jvm.threads.live", "/actuator/health"))
                     .allMatch(path -> monitor.get(path).status() == 200);
             assertThat(List.of("/receipts", "/rejections", "/events.jsonl", "/audit", "/consumers", "/actuator/info"))
                     .allMatch(path -> monitor.get(path).status() == 403);
-            assertThat(monitor.post("/contracts/check", JSON, "id: x").status()).isEqualTo(403);
+            assertThat(monitor.postJson("/contracts/check", "id: x").status()).isEqualTo(403);
         }
         assertThat(stranger.as(basic("bob")).get("/actuator/prometheus").status())
                 .isEqualTo(200);
@@ -311,7 +309,7 @@ class LoginIntegrationTests {
                 "--management.server.port=" + port)) {
             assertThat(browser.status("http://127.0.0.2:" + port + "/actuator/health/liveness"))
                     .isEqualTo(200);
-            Receiver management = new Receiver(port);
+            ReceiverClient management = new ReceiverClient(port);
             await().until(() -> management.get("/actuator/health/readiness").status() == 200);
             assertThat(management.get("/actuator/prometheus").status()).isEqualTo(401);
             assertThat(management.as(basic("eve")).get("/actuator/prometheus").text())
@@ -437,10 +435,11 @@ class LoginIntegrationTests {
     void unreachableProviderBlocksNeitherStartupNorDeliveriesNorPasswords(CapturedOutput log) throws IOException {
         String nowhere = "http://127.0.0.1:" + PackagedReceiver.freePort();
         try (RunningReceiver running = RunningReceiver.start(url, OpenIdProvider.settingsFor(nowhere, SECURED))) {
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
-            headers.put("ce-source", "urn:checkout:shop:1");
-            Receiver shop = running.client().as("Bearer shop-token");
-            assertThat(shop.post("/events", headers, Receiver.data(1, "paid")).status())
+            Map<String, String> headers =
+                    EventBuilder.order().source("urn:checkout:shop:1").headers();
+            ReceiverClient shop = running.client().as("Bearer shop-token");
+            assertThat(shop.post("/events", headers, ReceiverClient.data(1, "paid"))
+                            .status())
                     .isEqualTo(201);
 
             String own = "http://127.0.0.1:" + running.port() + "/console";
@@ -455,7 +454,7 @@ class LoginIntegrationTests {
 
     @Test
     void exportsAreInTheAuditLog() throws IOException {
-        Receiver sam = stranger.as(provider.bearer("sam", "support"));
+        ReceiverClient sam = stranger.as(provider.bearer("sam", "support"));
         assertThat(sam.get("/events.jsonl?type=a&source=" + "x".repeat(5_000)).status())
                 .isEqualTo(200);
         signOn(console, "grace", "support");

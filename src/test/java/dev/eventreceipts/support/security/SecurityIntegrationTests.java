@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.standardwebhooks.Webhook;
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.PackagedReceiver;
-import dev.eventreceipts.RawHttp;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.Together;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.RawHttp;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.Together;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -55,7 +57,7 @@ class SecurityIntegrationTests {
 
     private static String event(String source, String id) {
         return """
-                {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"order-104","data":%s}""".formatted(id, source, Receiver.TYPE, Receiver.data(1, "paid"));
+                {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"order-104","data":%s}""".formatted(id, source, ReceiverClient.TYPE, ReceiverClient.data(1, "paid"));
     }
 
     private static String basic(String operator, String password) {
@@ -63,7 +65,7 @@ class SecurityIntegrationTests {
                 + Base64.getEncoder().encodeToString((operator + ":" + password).getBytes(StandardCharsets.UTF_8));
     }
 
-    private static Response post(Receiver receiver, String path, String body, String... headers) {
+    private static Response post(ReceiverClient receiver, String path, String body, String... headers) {
         Map<String, String> all = new HashMap<>(Map.of("Content-Type", "application/json"));
         for (int i = 0; i < headers.length; i += 2) {
             all.put(headers[i], headers[i + 1]);
@@ -77,9 +79,9 @@ class SecurityIntegrationTests {
     class WithCredentials {
 
         private static RunningReceiver running;
-        private static Receiver stranger;
-        private static Receiver ada;
-        private static Receiver bob;
+        private static ReceiverClient stranger;
+        private static ReceiverClient ada;
+        private static ReceiverClient bob;
 
         @BeforeAll
         static void start() {
@@ -130,7 +132,7 @@ class SecurityIntegrationTests {
 
         @Test
         void tokenIdentifiesTheProducer() {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String event = event("urn:checkout:shop:1", id);
             assertThat(deliver(event, "Authorization", "Bearer shop-token").at("/receipts/0/producer"))
                     .isEqualTo("shop");
@@ -165,7 +167,7 @@ class SecurityIntegrationTests {
 
         @Test
         void rejectedProducersLeaveNothing() {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             assertThat(deliver(event("urn:checkout:shop:1", id)).line()).isEqualTo("401  unauthorized");
             assertThat(deliver(event("urn:checkout:till:1", id), "Authorization", "Bearer shop-token")
                             .line())
@@ -178,7 +180,7 @@ class SecurityIntegrationTests {
 
         @Test
         void signatureIdentifiesTheProducerWhileItRotatesItsSecret() throws Exception {
-            String event = event("urn:checkout:payments:1", Receiver.newId());
+            String event = event("urn:checkout:payments:1", ReceiverClient.newId());
             long now = Instant.now().getEpochSecond();
             assertThat(deliver(event, signed(OLD_SECRET, now, event)).at("/receipts/0/producer"))
                     .isEqualTo("payments");
@@ -189,7 +191,7 @@ class SecurityIntegrationTests {
 
         @Test
         void signatureIsValidForFiveMinutesAndOnlyForItsBody() throws Exception {
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             String event = event("urn:checkout:payments:1", id);
             long now = Instant.now().getEpochSecond();
             assertThat(deliver(event, signed(OLD_SECRET, now - 310, event)).status())
@@ -210,9 +212,9 @@ class SecurityIntegrationTests {
         /** They are in headers there, which nobody has signed. */
         @Test
         void signatureDoesNotProveTheAttributesOfBinaryMode() throws Exception {
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
-            headers.put("ce-source", "urn:checkout:payments:1");
-            String data = Receiver.data(1, "paid");
+            Map<String, String> headers =
+                    EventBuilder.order().source("urn:checkout:payments:1").headers();
+            String data = ReceiverClient.data(1, "paid");
             String[] signature = signed(OLD_SECRET, Instant.now().getEpochSecond(), data);
             for (int i = 0; i < signature.length; i += 2) {
                 headers.put(signature[i], signature[i + 1]);
@@ -222,7 +224,7 @@ class SecurityIntegrationTests {
 
         @Test
         void producerWithTokenAndKeyNeedsBoth() throws Exception {
-            String event = event("urn:checkout:vault:1", Receiver.newId());
+            String event = event("urn:checkout:vault:1", ReceiverClient.newId());
             String[] signature = signed(VAULT_SECRET, Instant.now().getEpochSecond(), event);
             assertThat(deliver(event, signature).status()).isEqualTo(401);
             assertThat(deliver(event, "Authorization", "Bearer vault-token").status())
@@ -235,12 +237,12 @@ class SecurityIntegrationTests {
         /** Its rate is 60 events a minute. */
         @Test
         void producerWaitsAfterABatchThatExceedsItsRate() {
-            String[] events = Stream.generate(() -> event("urn:checkout:till:1", Receiver.newId()))
+            String[] events = Stream.generate(() -> event("urn:checkout:till:1", ReceiverClient.newId()))
                     .limit(100)
                     .toArray(String[]::new);
             assertThat(batch("till-token", events).status()).isEqualTo(200);
 
-            String id = Receiver.newId();
+            String id = ReceiverClient.newId();
             Response late = deliver(event("urn:checkout:till:1", id), "Authorization", "Bearer till-token");
             assertThat(late.line()).isEqualTo("429  too-many-requests");
             assertThat(Integer.parseInt(late.headers().get("Retry-After"))).isBetween(30, 100);
@@ -253,7 +255,7 @@ class SecurityIntegrationTests {
         /** Deliveries have metrics of their own. */
         @Test
         void deliveriesAreNotObservedAsRequests() {
-            deliver(event("urn:checkout:shop:1", Receiver.newId()), "Authorization", "Bearer shop-token");
+            deliver(event("urn:checkout:shop:1", ReceiverClient.newId()), "Authorization", "Bearer shop-token");
             ada.get("/receipts");
             String metric = "/actuator/metrics/http.server.requests?tag=method:";
             assertThat(ada.get(metric + "GET&tag=uri:/receipts").status()).isEqualTo(200);
@@ -335,10 +337,10 @@ class SecurityIntegrationTests {
 
         @Test
         void trailingSlashChangesNeitherTheAnswerNorWhoMayAsk() {
-            Map<String, String> headers = Receiver.headers(Receiver.newId());
-            headers.put("ce-source", "urn:checkout:shop:1");
-            String data = Receiver.data(1, "paid");
-            Receiver stranger = running.client();
+            Map<String, String> headers =
+                    EventBuilder.order().source("urn:checkout:shop:1").headers();
+            String data = ReceiverClient.data(1, "paid");
+            ReceiverClient stranger = running.client();
 
             assertThat(stranger.post("/events/", headers, data).status()).isEqualTo(401);
             assertThat(stranger.as("Bearer shop-token")
@@ -420,16 +422,14 @@ class SecurityIntegrationTests {
 
         @Test
         void loginFormLimitsGuessesAlsoForUnknownNames() throws IOException {
-            try (WebClient browser = new WebClient()) {
+            try (WebClient browser = Browsers.withoutScripts()) {
                 browser.getOptions().setThrowExceptionOnFailingStatusCode(false);
-                browser.getOptions().setJavaScriptEnabled(false);
-                browser.getOptions().setCssEnabled(false);
                 browser.addRequestHeader("X-Forwarded-For", "192.0.2.3");
                 HtmlPage login = browser.getPage("http://localhost:" + running.port() + "/console/login");
                 for (int i = 0; i < 9; i++) {
                     login = (HtmlPage) login(login, "guess-" + i);
                 }
-                Receiver nobody = stranger.as(basic("nobody", "guess"));
+                ReceiverClient nobody = stranger.as(basic("nobody", "guess"));
                 assertThat(post(nobody, "/replays/preview", PREVIEW, "X-Forwarded-For", "192.0.2.3")
                                 .status())
                         .isEqualTo(401);
@@ -465,10 +465,8 @@ class SecurityIntegrationTests {
 
         @Test
         void loginLeadsBackToThePageThatWasAskedFor() throws IOException {
-            try (WebClient browser = new WebClient()) {
+            try (WebClient browser = Browsers.withoutScripts()) {
                 browser.getOptions().setThrowExceptionOnFailingStatusCode(false);
-                browser.getOptions().setJavaScriptEnabled(false);
-                browser.getOptions().setCssEnabled(false);
                 String page = "http://localhost:" + running.port() + "/console/events?reason=a%26b";
                 HtmlPage login = browser.getPage(page);
                 assertThat(login.getUrl().getPath()).isEqualTo("/console/login");
@@ -540,7 +538,7 @@ class SecurityIntegrationTests {
 
         @Test
         void everybodyOnThisMachineMayDoEverything() {
-            Receiver receiver = new Receiver(port);
+            ReceiverClient receiver = new ReceiverClient(port);
             assertThat(receiver.get("/receipts").status()).isEqualTo(200);
             assertThat(post(receiver, "/replays/preview", PREVIEW).status()).isEqualTo(200);
             assertThat(post(receiver, "/replays/preview", PREVIEW, "Origin", "http://127.0.0.1:" + port)
@@ -588,7 +586,7 @@ class SecurityIntegrationTests {
                             OnH2.Database.newDatabase(), "--management.server.port=" + management);
                     Socket socket = new Socket()) {
                 assertThat(running.port()).isNotEqualTo(management);
-                assertThat(new Receiver(management)
+                assertThat(new ReceiverClient(management)
                                 .get("/actuator/health/liveness")
                                 .status())
                         .isEqualTo(200);

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.dialect.Dialects;
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.Project;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.Receiver.Response;
-import dev.eventreceipts.ReceiverBean;
 import dev.eventreceipts.core.ledger.EventOutcome;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.ReceiverBean;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import jakarta.persistence.Entity;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
@@ -238,7 +238,7 @@ class ApiIntegrationTests {
 
     @Test
     void everyLinkCanBeFollowed() {
-        String id = Receiver.newId();
+        String id = ReceiverClient.newId();
         Response recorded = deliver(id, 1);
         Response rejected = deliver(id, 3);
         Response replay = post("/api/replays", "{\"rejections\": {}, \"operator\": \"ada\"}");
@@ -255,7 +255,7 @@ class ApiIntegrationTests {
                 get("/api/rejections"),
                 get("/api/replays"),
                 get("/api/audit"),
-                get("/api/event-history?source=" + Receiver.SOURCE + "&id=" + id));
+                get("/api/event-history?source=" + ReceiverClient.SOURCE + "&id=" + id));
 
         List<String> links = new ArrayList<>(
                 List.of(recorded.headers().get("Location"), replay.headers().get("Location")));
@@ -279,14 +279,14 @@ class ApiIntegrationTests {
     }
 
     private Response deliver(String id, int schemaVersion) {
-        HttpRequest.Builder request =
-                request("/api/events").POST(HttpRequest.BodyPublishers.ofString(Receiver.data(schemaVersion, "paid")));
-        Receiver.headers(id).forEach(request::header);
-        return new Receiver(port).send(request.build());
+        HttpRequest.Builder request = request("/api/events")
+                .POST(HttpRequest.BodyPublishers.ofString(ReceiverClient.data(schemaVersion, "paid")));
+        ReceiverClient.headers(id).forEach(request::header);
+        return new ReceiverClient(port).send(request.build());
     }
 
     private Response post(String path, String body) {
-        return new Receiver(port)
+        return new ReceiverClient(port)
                 .send(request(path)
                         .header("Content-Type", "application/json")
                         .POST(HttpRequest.BodyPublishers.ofString(body))
@@ -294,12 +294,14 @@ class ApiIntegrationTests {
     }
 
     private Response get(String path) {
-        return new Receiver(port).send(request(path).build());
+        return new ReceiverClient(port).send(request(path).build());
     }
 
     /** What the proxy makes of a request to its own prefix. */
     private HttpRequest.Builder request(String path) {
         assertThat(path).startsWith("/api/");
-        return new Receiver(port).request(path.replaceFirst("/api", "/shop")).header("X-Forwarded-Prefix", "/api");
+        return new ReceiverClient(port)
+                .request(path.replaceFirst("/api", "/shop"))
+                .header("X-Forwarded-Prefix", "/api");
     }
 }

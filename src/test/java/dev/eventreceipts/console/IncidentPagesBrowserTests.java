@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
-import dev.eventreceipts.OnH2;
-import dev.eventreceipts.Project;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import java.io.File;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,14 +35,13 @@ import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
-import org.openqa.selenium.chrome.ChromeDriverService;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The night in which a producer renamed a field, a provider sent 200 unhandled event types, and a target that is not
  * idempotent first failed and then hung. Screenshots are in {@code target/screenshots}.
  */
-class NightBrowserTests {
+class IncidentPagesBrowserTests {
 
     private static final String TIME = "2026-12-24T18:36:00Z";
     private static final String TOKEN = "a-token-that-the-provider-sends";
@@ -110,11 +110,7 @@ class NightBrowserTests {
                 "--event-receipts.targets.billing.url=" + billing.url(),
                 "--event-receipts.targets.billing.idempotent=false",
                 "--event-receipts.targets.billing.timeout=5s");
-        browser = new ChromeDriver(
-                new ChromeDriverService.Builder()
-                        .usingDriverExecutable(new File("/usr/bin/chromedriver"))
-                        .build(),
-                ConsoleBrowserTests.options().addArguments("--window-size=1400,900"));
+        browser = Browsers.chromium("--window-size=1400,900");
     }
 
     @AfterEach
@@ -167,7 +163,7 @@ class NightBrowserTests {
         click("Replay 150 events", "150 of 150 events accepted");
 
         assertThat(clicks).isLessThanOrEqualTo(12);
-        await().atMost(Duration.ofMinutes(1)).until(() -> bookings.size() >= orders.size());
+        await().until(() -> bookings.size() >= orders.size());
         reloadUntil("No open incidents");
         assertThat(bookings).containsExactlyInAnyOrderElementsOf(orders);
         open("/event?source=urn:checkout:shop:1&id=evt-renamed-7", "ada replayed it");
@@ -210,12 +206,16 @@ class NightBrowserTests {
     }
 
     private void send(String order, String time, int version, String field, int status) {
-        Map<String, String> headers = Receiver.headers("evt-" + order);
-        headers.putAll(
-                Map.of("ce-type", "billing", "ce-source", "urn:checkout:shop:1", "ce-subject", order, "ce-time", time));
+        Map<String, String> headers = EventBuilder.order()
+                .id("evt-" + order)
+                .type("billing")
+                .source("urn:checkout:shop:1")
+                .subject(order)
+                .time(time)
+                .headers();
         String data = "{\"schemaVersion\":%d,\"lines\":%s,\"%s\":\"%s\"}".formatted(version, LINES, field, order);
         assertThat(data).hasSizeGreaterThan(10_000);
-        Receiver shop = running.client().as("Bearer shop-token");
+        ReceiverClient shop = running.client().as("Bearer shop-token");
         assertThat(shop.post("/events", headers, data).status()).isEqualTo(status);
     }
 
@@ -241,9 +241,7 @@ class NightBrowserTests {
 
     /** Waits for the overview to say this. */
     private void reloadUntil(String... expected) {
-        await().atMost(Duration.ofMinutes(1))
-                .pollInterval(Duration.ofSeconds(1))
-                .untilAsserted(() -> open("", expected));
+        await().pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> open("", expected));
     }
 
     private void click(String label, String... expected) {
@@ -276,8 +274,7 @@ class NightBrowserTests {
     }
 
     private void awaitText(String... parts) {
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(text()).contains(parts));
+        await().untilAsserted(() -> assertThat(text()).contains(parts));
     }
 
     private String text() {

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
-import dev.eventreceipts.PostgresServer;
-import dev.eventreceipts.Receiver;
-import dev.eventreceipts.RunningReceiver;
-import dev.eventreceipts.WebServer;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.traffic.ProducerActivity;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.inbound.redelivery.GitHubStandIn;
 import dev.eventreceipts.inbound.redelivery.RedeliveryChecks;
 import java.io.IOException;
@@ -40,7 +41,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.http.HttpHeaders;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -50,7 +50,7 @@ import tools.jackson.databind.json.JsonMapper;
  * exactly once. The test changes the database only to let time pass.
  */
 @ExtendWith(OutputCaptureExtension.class)
-class NightIntegrationTests {
+class IncidentRecoveryIntegrationTests {
 
     private static final String STRIPE_SECRET = "whsec_made-up-secret-of-the-endpoint";
     private static final String LINK = "https://receipts.example";
@@ -75,7 +75,7 @@ class NightIntegrationTests {
     private final List<String> unacknowledgedPayments = new ArrayList<>();
     private final List<RunningReceiver> instances = new ArrayList<>();
     private final CompletableFuture<Void> billingMayRespond = new CompletableFuture<>();
-    private final WebClient browser = new WebClient();
+    private final WebClient browser = Browsers.withoutScripts();
 
     private volatile Billing billing = Billing.WORKS;
     private String stripeSecret = STRIPE_SECRET;
@@ -121,8 +121,6 @@ class NightIntegrationTests {
             RedeliveryChecks.awaitFirstUse(instances.get(i));
             instances.get(i).cancelTasksOf("Redeliverer");
         }
-        browser.getOptions().setJavaScriptEnabled(false);
-        browser.getOptions().setCssEnabled(false);
         HtmlPage login = open("/console/incidents");
         login.<HtmlInput>getElementByName("username").setValue("ada");
         login.<HtmlInput>getElementByName("password").setValue("ada-password");
@@ -358,15 +356,13 @@ class NightIntegrationTests {
 
     /** Both instances check for incidents at the same moment, so that each change is a race between them. */
     private void eventually(ThrowingRunnable assertion) {
-        await().atMost(Duration.ofMinutes(1))
-                .pollInterval(Duration.ofMillis(250))
-                .untilAsserted(() -> {
-                    flushActivity();
-                    var other = CompletableFuture.runAsync(instances.get(1).bean(IncidentWatcher.class)::run);
-                    instances.get(0).bean(IncidentWatcher.class).run();
-                    other.join();
-                    assertion.run();
-                });
+        await().pollInterval(Duration.ofMillis(250)).untilAsserted(() -> {
+            flushActivity();
+            var other = CompletableFuture.runAsync(instances.get(1).bean(IncidentWatcher.class)::run);
+            instances.get(0).bean(IncidentWatcher.class).run();
+            other.join();
+            assertion.run();
+        });
     }
 
     private void flushActivity() {
@@ -414,8 +410,8 @@ class NightIntegrationTests {
         return instances.get(turn++ % instances.size());
     }
 
-    private static Receiver asAda(RunningReceiver instance) {
-        return instance.client().as("Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", null));
+    private static ReceiverClient asAda(RunningReceiver instance) {
+        return instance.client().asOperator("ada");
     }
 
     private void openIssues(int count) {

@@ -3,8 +3,12 @@ package dev.eventreceipts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.Receiver.Response;
 import dev.eventreceipts.core.traffic.Traffic;
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverBean;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.support.host.VitalThreadMonitor;
 import java.io.ByteArrayInputStream;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -29,7 +33,7 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.TestPropertySource;
 
 /** Whatever producers and operators send, what is loaded and shown stays small. On both databases. */
-class BoundsIntegrationTests {
+class ResponseSizeIntegrationTests {
 
     @Nested
     @Tag("h2")
@@ -54,21 +58,21 @@ class BoundsIntegrationTests {
         @ReceiverBean
         private Traffic traffic;
 
-        private final String id = Receiver.newId();
-        private Receiver receiver;
+        private final String id = ReceiverClient.newId();
+        private ReceiverClient receiver;
 
         @BeforeEach
         void connect() {
-            receiver = new Receiver(port);
+            receiver = new ReceiverClient(port);
         }
 
         private static String event(String source, String id, String subject, String data) {
             return """
-                    {"specversion":"1.0","source":"%s","id":"%s","type":"%s","subject":"%s","data":%s}""".formatted(source, id, Receiver.TYPE, subject, data);
+                    {"specversion":"1.0","source":"%s","id":"%s","type":"%s","subject":"%s","data":%s}""".formatted(source, id, ReceiverClient.TYPE, subject, data);
         }
 
         private Response deliver(String source, String id, String subject, int version) {
-            return send("/events", event(source, id, subject, Receiver.data(version, "paid")));
+            return send("/events", event(source, id, subject, ReceiverClient.data(version, "paid")));
         }
 
         private Response send(String path, String event) {
@@ -81,7 +85,7 @@ class BoundsIntegrationTests {
                     .mapToObj(n -> "\"" + n + "\":0")
                     .collect(Collectors.joining(",", "{", "}"));
             String level = "{\"" + "n".repeat(1_000) + "\":";
-            return Receiver.data(version, "paid")
+            return ReceiverClient.data(version, "paid")
                     .replace("}", ",\"deep\":" + level.repeat(59) + members + "}".repeat(60));
         }
 
@@ -121,7 +125,7 @@ class BoundsIntegrationTests {
 
         @Test
         void eventWithALongIdOpensFromTheSearch() {
-            deliver(Receiver.SOURCE, LONG + LONG, id, 1);
+            deliver(ReceiverClient.SOURCE, LONG + LONG, id, 1);
 
             String link = receiver.get("/console/events?q=" + id)
                     .text()
@@ -164,7 +168,7 @@ class BoundsIntegrationTests {
             String data = deepData(5);
             String rejection = receiver.structured(id, data).at("/rejection");
             String incident = "/console/incident?reason=schema-version-not-accepted&consumer=orders-projection@1"
-                    + "&schemaVersion=5&type=" + Receiver.TYPE;
+                    + "&schemaVersion=5&type=" + ReceiverClient.TYPE;
 
             // The page has the input twice: to read, and in the command that sends it again.
             assertThat(receiver.get("/console" + rejection).text()).hasSizeBetween(data.length(), 4 * data.length());
