@@ -3,6 +3,7 @@ package dev.eventreceipts.outbound.outbox;
 import dev.eventreceipts.outbound.outbox.AttemptResult.Outcome;
 import dev.eventreceipts.outbound.outbox.LeaseQuota.Queue;
 import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.Dialect;
 import dev.eventreceipts.support.database.SqlValues;
 import java.sql.Timestamp;
 import java.time.Duration;
@@ -88,11 +89,13 @@ class MessageUpdater {
     private final NamedParameterJdbcTemplate batches;
     private final JdbcClient jdbc;
     private final String schema;
+    private final Dialect dialect;
 
     MessageUpdater(Database database, JdbcTemplate jdbc) {
         this.batches = new NamedParameterJdbcTemplate(jdbc);
         this.jdbc = JdbcClient.create(batches);
         this.schema = database.schema();
+        this.dialect = database.dialect();
     }
 
     // Attempts: see OutboxStore
@@ -175,15 +178,14 @@ class MessageUpdater {
         String earliest = """
                 case when ordering_key is not null and unavailable and result_code is distinct from 'postponed'
                     and failed_at > (select %s) then (select %s) else (select current_timestamp) end""".formatted(inSeconds(":quietSince"), inSeconds(":quietTime"));
-        return jdbc.sql(UPDATE + """
-                        due_at = %1$s, %2$s
-                        where receipt = any(array(
-                            select receipt from event_receipts_outbox
-                            where target = :target and consumer = :consumer and (state = 'pending') is true and retry = true
-                                and due_at > current_timestamp and result_code is distinct from :lost
-                                and (failed_at > cast(:failedBefore as timestamp with time zone)) is not true
-                                and due_at > %1$s
-                            order by due_at limit (select cast(:limit as integer)) for update skip locked))""".formatted(earliest, LINE_UP))
+        String select = """
+                select receipt from event_receipts_outbox
+                where target = :target and consumer = :consumer and (state = 'pending') is true and retry = true
+                    and due_at > current_timestamp and result_code is distinct from :lost
+                    and (failed_at > cast(:failedBefore as timestamp with time zone)) is not true
+                    and due_at > %s
+                order by due_at limit (select cast(:limit as integer)) for update skip locked""";
+        return updateSelected(select.formatted(earliest), "due_at = " + earliest + ", " + LINE_UP)
                 .param("quietTime", toSeconds(quietTime))
                 .param("failedBefore", failedBefore == null ? null : SqlValues.timestamp(failedBefore))
                 .param("quietSince", toSeconds(quietTime.negated()))
@@ -307,14 +309,17 @@ class MessageUpdater {
      * it is due; otherwise it is checked again when its backoff ends. Returns how many messages were updated.
      */
     int lineUp(List<UUID> ids) {
-        return jdbc.sql(UPDATE + """
-                        head_of = null, lease = null,
-                        state = case when state = 'pending' and due_at <= (select current_timestamp) then 'waiting' else state end,
-                        due_at = case when state = 'pending' and due_at > (select current_timestamp) then due_at end,
-                        check_at = case when state = 'pending' and due_at > (select current_timestamp) then due_at end
-                        where receipt = any(array(
-                            select receipt from event_receipts_outbox
-                            where receipt = any(:ids) and (check_at <= current_timestamp) is true for update skip locked))""").param("ids", SqlValues.ids(ids)).update();
+        String select = """
+                select receipt from event_receipts_outbox
+                where receipt = any(:ids) and (check_at <= current_timestamp) is true for update skip locked""";
+        String assignments = """
+                head_of = null, lease = null,
+                state = case when state = 'pending' and due_at <= (select current_timestamp) then 'waiting' else state end,
+                due_at = case when state = 'pending' and due_at > (select current_timestamp) then due_at end,
+                check_at = case when state = 'pending' and due_at > (select current_timestamp) then due_at end""";
+        return updateSelected(select, assignments)
+                .param("ids", SqlValues.ids(ids))
+                .update();
     }
 
     /** Makes waiting messages pending, each as the one message of its ordering key that may be leased. */
@@ -363,10 +368,10 @@ class MessageUpdater {
     int move(Route route, String newTarget, int limit) {
         String restart = route.state() == MessageState.PENDING ? ", " + RESTART : "";
         String isExpired = route.state() == MessageState.SENDING ? "and due_at < current_timestamp" : "";
-        return jdbc.sql(UPDATE + """
-                        target = :newTarget %s
-                        where receipt = any(array(select receipt from event_receipts_outbox where %s %s
-                            order by %s limit :limit for update skip locked))""".formatted(restart, Route.CONDITION, isExpired, Route.INDEX_KEY))
+        String select =
+                "select receipt from event_receipts_outbox where %s %s order by %s limit :limit for update skip locked"
+                        .formatted(Route.CONDITION, isExpired, Route.INDEX_KEY);
+        return updateSelected(select, "target = :newTarget" + restart)
                 .params(route.parameters())
                 .param("newTarget", newTarget)
                 .param("limit", limit)
@@ -472,5 +477,9 @@ class MessageUpdater {
 
     private static @Nullable Double toSeconds(@Nullable Duration duration) {
         return duration == null ? null : duration.toMillis() / 1000.0;
+    }
+
+    private StatementSpec updateSelected(String select, String assignments) {
+        return jdbc.sql(dialect.updateSelectedSql("event_receipts_outbox", "receipt", assignments, select));
     }
 }

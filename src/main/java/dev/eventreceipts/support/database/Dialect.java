@@ -114,4 +114,12 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
 
     /** A range of keys that includes both ends. It must not contain more than 1,000 rows. */
     record KeyRange(UUID lowest, UUID highest) {}
+
+    /**
+     * Builds a statement that runs a query once, and updates the rows whose keys it returns.
+     *
+     * @param assignments the clause after {@code set}, which must not name the key
+     * @param select a query for the column {@code key}, which may have a limit and lock its rows
+     */
+    String updateSelectedSql(String table, String key, String assignments, String select);
 }

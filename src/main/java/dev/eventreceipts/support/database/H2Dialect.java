@@ -184,6 +184,16 @@ final class H2Dialect implements Dialect {
         });
     }
 
+    /**
+     * Uses {@code merge}, because H2 repeats a subquery of {@code update} for each row. That took seven seconds for
+     * 1,000 rows.
+     */
+    @Override
+    public String updateSelectedSql(String table, String key, String assignments, String select) {
+        return "merge into %1$s using (%4$s) selected on %1$s.%2$s = selected.%2$s when matched then update set %3$s"
+                .formatted(table, key, assignments, select);
+    }
+
     @Override
     public String tableForJoin(String table, String key) {
         return table;

@@ -287,6 +287,11 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
                 parameters.toArray());
     }
 
+    @Override
+    public String updateSelectedSql(String table, String key, String assignments, String select) {
+        return "update %s set %s where %s = any(array(%s))".formatted(table, assignments, key, select);
+    }
+
     /**
      * Returns a lateral subquery that forces an index lookup. In a plain join with a table that was analyzed while
      * empty, PostgreSQL read the whole table for each row.
