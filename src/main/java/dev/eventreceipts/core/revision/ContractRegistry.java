@@ -84,7 +84,7 @@ public class ContractRegistry {
                 .toList();
     }
 
-    /** The gaps of all consumers, including those that have ended. */
+    /** The gaps of all consumers, including consumers that no longer exist. */
     public List<SubscriptionGap> findGaps() {
         return shared.freshIfAvailable().gaps;
     }

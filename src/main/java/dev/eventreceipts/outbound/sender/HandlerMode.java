@@ -22,6 +22,11 @@ enum HandlerMode {
         return AttemptResult.confirmed(summaryOfSuccess);
     }
 
+    /** Like {@link #effectOfTimeout}, for the log, which also allows for a commit that is under way. */
+    String loggedEffectOfTimeout() {
+        return this == EXACTLY_ONCE ? "What it has not committed is rolled back." : effectOfTimeout;
+    }
+
     /** A sentence that says what becomes of a call that has timed out. */
     String effectOfTimeout() {
         return effectOfTimeout;

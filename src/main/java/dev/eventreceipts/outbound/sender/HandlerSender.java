@@ -180,7 +180,8 @@ final class HandlerSender implements Sender {
     }
 
     /**
-     * Runs the handler on a new thread, inside the attempt's span and the interceptor, and waits for it.
+     * Runs the handler on a new thread, inside the attempt's span and the interceptor, and waits for it. That thread
+     * calls {@link HandlerTransaction#run}, unless the handler has {@code NOT_SUPPORTED}.
      *
      * @param first the event for the interceptor. If there is an interceptor, a batch has no other
      */
@@ -314,7 +315,7 @@ final class HandlerSender implements Sender {
                                 + " handler's own calls a timeout, or raise {}",
                         target,
                         events,
-                        mode.effectOfTimeout(),
+                        mode.loggedEffectOfTimeout(),
                         HandlerTransactionFactory.describeTimeout(handler),
                         location);
     }

@@ -49,9 +49,9 @@ final class HandlerTransaction extends HandlerExecution implements TransactionSy
     }
 
     /**
-     * Commits the handler's changes together with the confirmation of its messages, or neither of them. A confirmed
-     * message is not leased again. If another instance has leased it meanwhile, the confirmation throws, and the
-     * handler's changes are rolled back.
+     * Commits the handler's changes together with the {@linkplain OutboxStore#confirm confirmation} of its messages, or
+     * neither of them. A confirmed message is not leased again. If another instance has leased it meanwhile, the
+     * confirmation throws, and the handler's changes are rolled back.
      */
     @Override
     void run(Handler.Call call, MessageBatch batch, Instant startedAt) {

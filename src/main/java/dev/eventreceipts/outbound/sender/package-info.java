@@ -6,7 +6,8 @@
  *   <li>{@link HttpSender} posts to a URL. For {@code forward-to}, a {@link Forwarder} re-signs the stored request.
  *   <li>{@link TopicSender} writes to a Kafka topic.
  *   <li>{@link HandlerSender} calls a {@link Handler}: a listener or an {@link dev.eventreceipts.EventHandler}. It
- *       confirms the message in the {@link HandlerTransaction}, so that the handler's changes happen exactly once.
+ *       confirms the message in the {@link HandlerTransaction}, so that the handler's changes happen exactly once,
+ *       unless it has {@code NOT_SUPPORTED}.
  * </ul>
  *
  * <p>A sender makes one attempt and reports how it ended: see {@link AttemptResult} and {@link HttpResponseClassifier}.
