@@ -71,12 +71,7 @@ class ProducerPages {
      * @param url only its path if the host is not known; empty if the producer sends only through a broker
      * @param source a source that the producer may use
      */
-    record Setup(@Nullable String name, String url, String source, FirstEvent firstEvent) {
-
-        public boolean isProvider() {
-            return firstEvent.compareTo(FirstEvent.STRIPE) >= 0;
-        }
-    }
+    record Setup(@Nullable String name, String url, String source, FirstEvent firstEvent) {}
 
     /** @param name null for the event types of all producers, also of those that are no longer configured */
     @GetMapping("/console/producer")

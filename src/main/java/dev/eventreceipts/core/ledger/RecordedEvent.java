@@ -178,19 +178,6 @@ public class RecordedEvent implements Sized {
         return subject;
     }
 
-    /** RFC 3339, as the producer wrote it. */
-    public @Nullable String time() {
-        return time;
-    }
-
-    public @Nullable String dataschema() {
-        return dataschema;
-    }
-
-    public @Nullable String datacontenttype() {
-        return datacontenttype;
-    }
-
     /** A JSON object. */
     public String extensions() {
         return extensions == null ? "{}" : extensions;

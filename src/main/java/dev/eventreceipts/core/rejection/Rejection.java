@@ -55,7 +55,9 @@ public class Rejection implements Sized {
     @Column(name = "seen")
     private long count;
 
+    /** {@code rejected} or {@code contract-update-required}. */
     private String state;
+
     private String reason;
     private @Nullable String consumer;
     private String violations;
@@ -131,11 +133,6 @@ public class Rejection implements Sized {
 
     public UUID id() {
         return id;
-    }
-
-    /** {@code rejected} or {@code contract-update-required}. */
-    public String state() {
-        return state;
     }
 
     /** The first violation's reason. */

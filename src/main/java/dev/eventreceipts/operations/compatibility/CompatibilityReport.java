@@ -116,10 +116,6 @@ public record CompatibilityReport(
             return reasons;
         }
 
-        public List<Sample> samples() {
-            return samples;
-        }
-
         /** For example {@code 7 would be rejected (missing-data-amount 6, invalid-data-currency 1)}. */
         String describe(String change) {
             String why = reasons.entrySet().stream()

@@ -51,11 +51,6 @@ public record RejectionFilter(
                 state, resolution, reason, consumer, producer, source, id, type, subject, schemaVersion, from, to);
     }
 
-    public RejectionFilter withSubject(String subject) {
-        return new RejectionFilter(
-                state, resolution, reason, consumer, producer, source, id, type, subject, schemaVersion, from, to);
-    }
-
     public RejectionFilter withTo(Instant to) {
         return new RejectionFilter(
                 state, resolution, reason, consumer, producer, source, id, type, subject, schemaVersion, from, to);

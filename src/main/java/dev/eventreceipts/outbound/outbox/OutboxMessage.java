@@ -162,11 +162,6 @@ public class OutboxMessage implements Sized {
         return resends != null;
     }
 
-    @Nullable
-    Instant failedAt() {
-        return failedAt;
-    }
-
     public String target() {
         return target;
     }
