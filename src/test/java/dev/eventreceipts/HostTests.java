@@ -34,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.http.HttpHeaders;
 
 /** Runs the executable jars of {@code src/it/crowded}, with and without the library. {@code -Phosts} builds them. */
 class HostTests {
@@ -69,8 +68,8 @@ class HostTests {
                         "SPRING_DATASOURCE_HIKARI_AUTOCOMMIT",
                         "false"));
         without.awaitReadiness();
-        user = with.client().as(basic("carl"));
-        operator = with.client().as(basic("ada")).below(PATH);
+        user = with.client().asOperator("carl");
+        operator = with.client().asOperator("ada").below(PATH);
     }
 
     @AfterAll
@@ -96,7 +95,7 @@ class HostTests {
         operator.get("/openapi.json"); // springdoc has static state
         List<String> answers = Stream.of(with, without)
                 .map(host -> {
-                    ReceiverClient client = host.client().as(basic(name)).withoutValidation();
+                    ReceiverClient client = host.client().asOperator(name).withoutValidation();
                     Response response = body == null ? client.get(path) : client.postJson(path, body);
                     assertThat(response.status()).isEqualTo(status);
                     response.headers()
@@ -242,7 +241,7 @@ class HostTests {
                         "false"))) {
             assertWorksOnThisMachineOnly(host.client(), "", "");
 
-            ReceiverClient carl = host.client().as(basic("carl"));
+            ReceiverClient carl = host.client().asOperator("carl");
             assertThat(carl.get("/").text()).contains("Acme");
             assertThat(carl.get("/console").status()).isEqualTo(418);
             assertThat(carl.get("/openapi.json").status()).isEqualTo(418);
@@ -261,9 +260,9 @@ class HostTests {
 
             assertThat(actuator.get("/health/readiness").status()).isEqualTo(200);
             assertThat(actuator.get("/prometheus").status()).isEqualTo(401);
-            assertThat(actuator.as(basic("ada")).get("/prometheus").text())
+            assertThat(actuator.asOperator("ada").get("/prometheus").text())
                     .contains("event_receipts_contracts_invalid");
-            assertProblem(program.client().as(basic("ada")).get("/actuator/prometheus"), 404);
+            assertProblem(program.client().asOperator("ada").get("/actuator/prometheus"), 404);
         }
     }
 
@@ -284,7 +283,7 @@ class HostTests {
         String link = receiver.binary("local", PAID).headers().get("Location");
         assertThat(link).startsWith(contextPath + path + "/receipts/");
         assertThat(Instant.parse(server.get(link).at("/recordedAt"))).isAfter("2002-01-01T00:00:00Z");
-        assertOneSale(server.below(contextPath).as(basic("carl")), "local");
+        assertOneSale(server.below(contextPath).asOperator("carl"), "local");
         assertThat(server.get(contextPath + "/sales").status()).isEqualTo(401);
         assertProblem(receiver.get("/receipts/a/b"), 404);
 
@@ -323,10 +322,6 @@ class HostTests {
         page.<HtmlInput>getElementByName("username").setValue(name);
         page.<HtmlInput>getElementByName("password").setValue(name + "-password");
         return page.<HtmlElement>querySelector("form[action$=login] button").click();
-    }
-
-    private static String basic(String name) {
-        return "Basic " + HttpHeaders.encodeBasicAuth(name, name + "-password", null);
     }
 
     private static Path jarWithout(String... libraries) throws IOException {

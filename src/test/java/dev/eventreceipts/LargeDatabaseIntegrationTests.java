@@ -109,10 +109,8 @@ class LargeDatabaseIntegrationTests {
             String cursor = "";
             do {
                 Response page = receiver.get(listing + (cursor.isEmpty() ? "" : "&cursor=" + cursor));
-                page.body()
-                        .path("items")
-                        .forEach(item -> ids.add(item.at("/event/id").asString()));
-                cursor = page.at("/next");
+                page.items().forEach(item -> ids.add(item.at("/event/id").asString()));
+                cursor = page.nextCursor().orElse("");
             } while (ids.size() < wanted && !cursor.isEmpty());
             return ids.subList(0, Math.min(wanted, ids.size()));
         }
@@ -193,8 +191,7 @@ class LargeDatabaseIntegrationTests {
                     .isEqualTo("old-77");
             assertThat(receiver.get("/receipts?id=old-7").at("/items/0/event/source"))
                     .isEqualTo(PARTNER);
-            assertThat(receiver.get("/receipts?source=" + PARTNER).body().path("items"))
-                    .hasSize(RARE_EVENTS);
+            assertThat(receiver.get("/receipts?source=" + PARTNER).items()).hasSize(RARE_EVENTS);
             assertThat(receiver.get("/rejections?subject=order-77").at("/items/0/event/id"))
                     .isEqualTo("rejected-77");
             assertThat(receiver.get("/messages?id=old-181000").at("/items/0/event/id"))
@@ -299,7 +296,6 @@ class LargeDatabaseIntegrationTests {
             awaitEmpty("/rejections" + LARGEST_INCIDENT + "&resolution=open");
         }
 
-        /** The second receiver also has the limits that the last test needs. */
         @Test
         @Order(AFTER_THE_OTHERS + 1)
         void anotherInstanceFinishesADecisionThatTheFirstHasBegun() throws IOException {
@@ -317,7 +313,7 @@ class LargeDatabaseIntegrationTests {
                             .single())
                     .isEqualTo("RUNNING");
 
-            start("--event-receipts.retention.data=200d", "--event-receipts.retention.receipts=200d");
+            start();
 
             awaitEmpty("/messages?target=billing&outcome=retrying");
             assertThat(countDismissed("given up")).isEqualTo(pending);
@@ -325,12 +321,14 @@ class LargeDatabaseIntegrationTests {
 
         @Test
         @Order(AFTER_THE_OTHERS + 2)
-        void oldEventsAndClosedRejectionsAreRemovedInBatches() {
+        void oldEventsAndClosedRejectionsAreRemovedInBatches() throws IOException {
+            running.close();
+            start("--event-receipts.retention.data=200d", "--event-receipts.retention.receipts=200d");
+            beginCounting();
 
             await().untilAsserted(() -> {
                 ManualRetention.removeBatch(running, Instant.now().plus(Duration.ofDays(100)));
-                assertThat(receiver.get("/receipts?id=old-77").body().path("items"))
-                        .isEmpty();
+                assertThat(receiver.get("/receipts?id=old-77").items()).isEmpty();
             });
 
             assertThat(rowsRead().ofHistory()).isLessThan(EVENTS / 2);
@@ -346,8 +344,7 @@ class LargeDatabaseIntegrationTests {
         /** Adds up what the audit log says about the steps of a decision. */
         private int countDismissed(String reason) {
             return receiver.get("/audit?action=dismiss-message&limit=200")
-                    .body()
-                    .path("items")
+                    .items()
                     .valueStream()
                     .filter(entry -> entry.path("reason").asString().equals(reason))
                     .mapToInt(entry ->
@@ -467,7 +464,7 @@ class LargeDatabaseIntegrationTests {
             Response page = send(listing + "&limit=200&from=2020-01-01T00:00:00Z&to=2100-01-01T00:00:00Z");
 
             RowsRead read = rowsRead();
-            assertThat(page.body().path("items")).isNotEmpty();
+            assertThat(page.items()).isNotEmpty();
             assertThat(read.ofMessages() + read.ofHistory() + read.ofRejections() + read.byScanning())
                     .as("%s", read)
                     .isLessThan(10_000);
@@ -538,7 +535,7 @@ class LargeDatabaseIntegrationTests {
                     'billing', 'billing@1', case when n <= 3 then 'uncertain' else 'pending' end,
                     case when n = 4 then 'status 500' when n in (5, 6) then 'status 504' else 'status 503' end, now()""");
 
-            JsonNode outage = receiver.get("/target-failures").body().at("/items/0");
+            JsonNode outage = receiver.get("/target-failures").items().at("/0");
             runScheduledTasks();
 
             assertThat(outage.path("causes"))
@@ -557,7 +554,7 @@ class LargeDatabaseIntegrationTests {
             addMessages(
                     100_000, "'billing', case when n <= 2 then 'small@1' else 'large@1' end, 'pending', null, null");
 
-            assertThat(receiver.get("/target-failures").body().at("/items/0/causes"))
+            assertThat(receiver.get("/target-failures").items().at("/0/causes"))
                     .map(cause -> cause.path("result").asString() + ": " + cause.path("events"))
                     .containsExactly(
                             "the consumer large@1 has no target: 99998", "the consumer small@1 has no target: 2");
@@ -597,7 +594,7 @@ class LargeDatabaseIntegrationTests {
             assertThat(findEventIds("/rejections?type=old&limit=4", 4)).containsExactly("1", "50001", "50002", "50003");
             assertThat(findEventIds("/rejections?type=old&consumer=c1&limit=2", 4))
                     .containsExactly("1", "50001", "50101", "50201");
-            assertThat(receiver.get("/rejections?type=unknown").at("/next")).isEmpty();
+            assertThat(receiver.get("/rejections?type=unknown").nextCursor()).isEmpty();
         }
 
         @Test
@@ -629,7 +626,7 @@ class LargeDatabaseIntegrationTests {
 
             assertThat(page.body().findValuesAsString("target"))
                     .containsExactly("/rejections/d9798cdf-31c0-2d86-b8b8-1cc119d94836"); // of number 20,000
-            assertThat(page.at("/next")).isEmpty();
+            assertThat(page.nextCursor()).isEmpty();
         }
 
         /** @param values the target, consumer, state, result and time of failure of message number {@code n} */

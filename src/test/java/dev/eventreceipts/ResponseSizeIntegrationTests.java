@@ -38,17 +38,17 @@ class ResponseSizeIntegrationTests {
     @Nested
     @Tag("h2")
     @OnH2
-    class OnH2Tests extends Bounds {}
+    class OnH2Tests extends ResponseSizes {}
 
     @Nested
     @OnPostgres
-    class OnPostgresTests extends Bounds {}
+    class OnPostgresTests extends ResponseSizes {}
 
     /** The setting gives these tests a receiver of their own: long sources change how all its searches work. */
     @TestPropertySource(properties = "event-receipts.max-event-size=256KB")
     @DirtiesContext
     @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-    abstract static class Bounds {
+    abstract static class ResponseSizes {
 
         private static final String LONG = "x".repeat(50_000);
 
@@ -98,7 +98,7 @@ class ResponseSizeIntegrationTests {
 
             assertThat(jdbc.queryForList("select id from event_receipts_traffic where length(source) > 10000"))
                     .isEmpty();
-            assertThat(receiver.get("/receipts?id=" + id).body().path("items")).hasSize(3);
+            assertThat(receiver.get("/receipts?id=" + id).items()).hasSize(3);
         }
 
         @ParameterizedTest
@@ -113,8 +113,8 @@ class ResponseSizeIntegrationTests {
             Response first = receiver.get(list + query);
             Response second = receiver.get(list + query + "&cursor=" + first.at("/next"));
 
-            assertThat(first.body().path("items")).hasSize(25);
-            assertThat(second.body().path("items")).hasSize(5);
+            assertThat(first.items()).hasSize(25);
+            assertThat(second.items()).hasSize(5);
             assertThat(second.at("/items/4/event/id")).isEqualTo(0 + LONG);
             assertThat(receiver.get("/console/events" + query).text()).hasSizeLessThan(50_000);
             assertThat(receiver.get("/console/events" + query + "&export=jsonl")
@@ -139,9 +139,7 @@ class ResponseSizeIntegrationTests {
         void usageCutsLongSourcesOfRejectedEvents() {
             deliver("urn:checkout:" + LONG, id, "order", 4);
 
-            assertThat(receiver.get("/consumers/orders-projection@1/usage")
-                            .body()
-                            .path("items"))
+            assertThat(receiver.get("/consumers/orders-projection@1/usage").items())
                     .filteredOn(
                             usage -> usage.path("schemaVersion").asString("").equals("4"))
                     .extracting(usage -> usage.path("source").stringValue().length())

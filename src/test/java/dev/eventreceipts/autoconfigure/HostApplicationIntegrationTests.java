@@ -376,8 +376,7 @@ class HostApplicationIntegrationTests {
         changeTarget("moving", "first");
 
         replayWithDelivery();
-        await().until(() ->
-                receiver.get("/messages?consumer=moving").body().path("items").isEmpty());
+        await().until(() -> receiver.get("/messages?consumer=moving").items().isEmpty());
         assertThat(handlersOf(event)).containsExactly("second");
     }
 

@@ -20,6 +20,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -125,8 +126,9 @@ class ConsoleBrowserTests {
         PAGES.put("chart", "/console/chart");
         pay("{\"schemaVersion\":1,\"amount\":1,\"customer\":{\"id\":\"cus_1\"}}", 201);
         String failed = await().until(
-                        () -> receiver.get("/target-failures").at("/items/0/lastFailed/0/event/id"),
-                        id -> !id.isEmpty());
+                        () -> receiver.get("/target-failures").find("/items/0/lastFailed/0/event/id"),
+                        Optional::isPresent)
+                .orElseThrow();
         PAGES.put("consumer-waiting", "/console/consumer?id=payments%401&outcome=retrying");
         PAGES.put("event-attempts", "/console/event?source=" + ReceiverClient.SOURCE + "&id=" + failed);
         browser = Browsers.chromium();

@@ -315,8 +315,7 @@ class ConsoleIntegrationTests {
             await().untilAsserted(() -> assertThat(texts(browser.getPage(after.getUrl()), "h1 .chip"))
                     .containsExactly("closed"));
             assertThat(receiver.get("/shop/rejections?resolution=open&consumer=" + consumer)
-                            .body()
-                            .path("items"))
+                            .items())
                     .isEmpty();
         }
     }
@@ -460,10 +459,8 @@ class ConsoleIntegrationTests {
         deliver("parcel.sent", ReceiverClient.newId(), ReceiverClient.data(1, "sent"), 201);
         try (WebClient browser = browser()) {
             // a decision skips messages that changed while their page was rendered
-            await().until(() -> !receiver.get("/shop/messages?outcome=failed")
-                    .body()
-                    .path("items")
-                    .isEmpty());
+            await().until(() ->
+                    !receiver.get("/shop/messages?outcome=failed").items().isEmpty());
             HtmlPage consumer = open(browser, "/console/consumer?target=parcels");
             assertThat(consumer.asNormalizedText()).contains("parcels", "failed", "status 422");
             assertThat(open(browser, "/console").asNormalizedText()).contains("to parcels", "1 failed");

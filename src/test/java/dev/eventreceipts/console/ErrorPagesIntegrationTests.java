@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.http.HttpHeaders;
 
 /** A browser gets a page where a program gets a problem as JSON. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -106,7 +105,7 @@ class ErrorPagesIntegrationTests {
                 .send(running.client()
                         .request("/receipts")
                         .header("Accept", "text/html")
-                        .header("Authorization", "Basic " + HttpHeaders.encodeBasicAuth("ada", "ada-password", null))
+                        .header("Authorization", ReceiverClient.basic("ada", "ada-password"))
                         .build());
         assertThat(withoutSession.text()).contains("<h1>The database is unavailable.");
     }

@@ -246,8 +246,7 @@ class OperatorIntegrationTests {
             String filter = "{\"rejections\": {\"id\": %s}}".formatted(quote(name + "4"));
             assertThat(receiver.postJson("/replays", filter).status()).isEqualTo(202);
         }
-        await().until(() ->
-                receiver.get("/messages?outcome=pending").body().path("items").isEmpty());
+        await().until(() -> receiver.get("/messages?outcome=pending").items().isEmpty());
 
         assertThat(findBrokenLinks()).isEmpty();
 

@@ -1,5 +1,6 @@
 package dev.eventreceipts.console;
 
+import static dev.eventreceipts.fixtures.AwaitDefaults.PROMPTLY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,7 +32,9 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** The first day of a shop: each test continues with the events of the tests before it. */
+/**
+ * These tests are one scenario, a shop's first day. Each needs the events of those before it, so run the whole class.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OverviewIntegrationTests {
@@ -126,8 +129,10 @@ class OverviewIntegrationTests {
         shop.billingStatus = 422;
         shop.payInvoice("in_3");
 
-        await().untilAsserted(() ->
-                assertThat(row("book-invoices")).contains("events failing").endsWith("1 failed"));
+        await().atMost(PROMPTLY)
+                .untilAsserted(() -> assertThat(row("book-invoices"))
+                        .contains("events failing")
+                        .endsWith("1 failed"));
         assertThat(text("/console/consumer?id=book-invoices", "main"))
                 .contains("Delivers to billing", "Events of book-invoices are failing");
         assertThat(text("/console/chart", ".legend .failures"))

@@ -159,7 +159,7 @@ class AbuseFaultTests {
             client.postJson("/consumers/all/resume", "{}");
 
             await().untilAsserted(() -> assertThat(
-                            client.get("/messages?outcome=delivered").body().path("items"))
+                            client.get("/messages?outcome=delivered").items())
                     .isNotEmpty());
         }
     }

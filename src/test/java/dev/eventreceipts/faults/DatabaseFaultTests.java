@@ -99,8 +99,7 @@ class DatabaseFaultTests {
                 () -> proxy.set(Network.UP), CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS));
         producers.deliver(Producers.events("outage", 200, random));
         assertThat(end).as("nothing is recorded before the outage has ended").isDone();
-        CompletableFuture.runAsync(() -> {}, CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS))
-                .join();
+        Thread.sleep(5_000); // This is the assertion's limit: five seconds after the outage, no request may get 503.
         int unavailable = producers.counted(Producers.UNAVAILABLE);
         producers.deliver(Producers.events("after", 2_000, random));
 

@@ -45,10 +45,10 @@ class InstanceFaultTests {
                 lock.setAutoCommit(false);
                 statement.execute("lock table event_receipts_receipt");
                 instances.avoid(which);
-                statement.execute("select pg_sleep(0.5)");
+                Thread.sleep(500); // Nothing shows when the last request on its way has arrived.
                 instances.process(which).terminate();
-                statement.execute("select pg_sleep(0.5)");
-            } catch (SQLException e) {
+                Thread.sleep(500); // The requests must still be waiting while the receiver begins to stop.
+            } catch (SQLException | InterruptedException e) {
                 throw new IllegalStateException(e);
             }
         });

@@ -153,8 +153,7 @@ class OrderFaultTests {
                                 .get(0)
                                 .client()
                                 .get("/messages?limit=3")
-                                .body()
-                                .required("items"))
+                                .items())
                         .as("stranded messages")
                         .isEmpty());
         instances.forEach(PackagedReceiver::terminate);

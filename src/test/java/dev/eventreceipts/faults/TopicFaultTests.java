@@ -71,7 +71,6 @@ class TopicFaultTests {
                     producer.flush();
                     int when = first + random.nextInt(EVENTS * 3 / 4);
                     await().pollInterval(Duration.ofMillis(5))
-                            .atMost(Duration.ofMinutes(1))
                             .until(() -> count(jdbc, "receipt") >= when * (REJECTED - 1) / REJECTED);
                     if (round == kills / 2) {
                         proxy.set(Network.CUT);

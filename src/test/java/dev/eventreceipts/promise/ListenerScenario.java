@@ -1,5 +1,6 @@
 package dev.eventreceipts.promise;
 
+import static dev.eventreceipts.fixtures.AwaitDefaults.BEFORE_LEASE_EXPIRES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -379,7 +380,7 @@ final class ListenerScenario implements AutoCloseable {
 
     private void finishMessages() {
         String unfinished = "select distinct target, state from event_receipts_outbox where state <> 'confirmed'";
-        await().untilAsserted(() -> {
+        await().atMost(BEFORE_LEASE_EXPIRES).untilAsserted(() -> {
             for (String target : jdbc.queryForList(
                     "select distinct target from event_receipts_outbox where state = 'failed'", String.class)) {
                 operator().postJson("/messages/retry?outcome=failed&target=" + target, "{\"reason\":\"test\"}");

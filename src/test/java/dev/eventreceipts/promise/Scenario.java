@@ -1,5 +1,6 @@
 package dev.eventreceipts.promise;
 
+import static dev.eventreceipts.fixtures.AwaitDefaults.BEFORE_LEASE_EXPIRES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -131,10 +132,10 @@ final class Scenario implements AutoCloseable {
         history.add("the target answers");
         String unfinished =
                 "select * from event_receipts_outbox where state not in ('confirmed', 'superseded', 'dismissed')";
-        target.answerDuring(() -> await().untilAsserted(
-                        () -> assertThat(running.bean(JdbcTemplate.class).queryForList(unfinished))
-                                .as("unfinished messages")
-                                .isEmpty()));
+        target.answerDuring(() -> await().atMost(BEFORE_LEASE_EXPIRES)
+                .untilAsserted(() -> assertThat(running.bean(JdbcTemplate.class).queryForList(unfinished))
+                        .as("unfinished messages")
+                        .isEmpty()));
         Set<Debt> superseded = readAll("/messages?outcome=superseded&limit=200").stream()
                 .map(Scenario::toDebt)
                 .collect(Collectors.toSet());
@@ -274,7 +275,7 @@ final class Scenario implements AutoCloseable {
 
         if (isAcknowledged(invalid)) { // Each event has its own outcome.
             for (int i = 0; i < events.size(); i++) {
-                JsonNode item = response.body().at("/items/" + i);
+                JsonNode item = response.items().at("/" + i);
                 if (events.get(i) == invalid) {
                     assertThat(item.path("reason").asString()).isEqualTo("missing-subject");
                     model.storeInvalid(invalid);
@@ -285,7 +286,7 @@ final class Scenario implements AutoCloseable {
             return;
         }
         assertThat(response.reason()).isEqualTo("missing-subject");
-        if (response.at("/rejection").isEmpty()) {
+        if (response.find("/rejection").isEmpty()) {
             assertThat(events).as("only an erased batch is not stored").anyMatch(event -> model.isErased(event.id()));
             return;
         }
@@ -593,10 +594,10 @@ final class Scenario implements AutoCloseable {
     private List<JsonNode> readAll(String path) {
         List<JsonNode> items = new ArrayList<>();
         Response page = receiver.get(path);
-        page.body().required("items").forEach(items::add);
-        while (!page.at("/next").isEmpty()) {
+        page.items().forEach(items::add);
+        while (page.nextCursor().isPresent()) {
             page = receiver.get(path + "&cursor=" + page.at("/next"));
-            page.body().required("items").forEach(items::add);
+            page.items().forEach(items::add);
         }
         return items;
     }

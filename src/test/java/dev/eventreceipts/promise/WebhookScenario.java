@@ -1,5 +1,6 @@
 package dev.eventreceipts.promise;
 
+import static dev.eventreceipts.fixtures.AwaitDefaults.BEFORE_LEASE_EXPIRES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -237,7 +238,7 @@ final class WebhookScenario implements AutoCloseable {
     /** Asks the table, because a list can miss a message that changes its state just then. */
     private void finishMessages() {
         String unfinished = "select receipt from event_receipts_outbox where state <> 'confirmed'";
-        await().untilAsserted(() -> {
+        await().atMost(BEFORE_LEASE_EXPIRES).untilAsserted(() -> {
             operator.postJson("/messages/retry?target=forward-stripe&outcome=failed", REASON);
             assertThat(running.bean(JdbcTemplate.class).queryForList(unfinished))
                     .isEmpty();
@@ -247,8 +248,7 @@ final class WebhookScenario implements AutoCloseable {
     private List<String> findOpenRejections() {
         List<String> open = new ArrayList<>();
         operator.get("/rejections?resolution=open&limit=200")
-                .body()
-                .required("items")
+                .items()
                 .forEach(rejection -> open.add(rejection.at("/href").stringValue()));
         return open.stream().sorted().toList();
     }

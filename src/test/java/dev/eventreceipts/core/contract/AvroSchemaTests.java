@@ -9,6 +9,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -59,6 +60,21 @@ class AvroSchemaTests {
         AvroSchema schema = schema(type.replaceAll("([a-zA-Z][\\w-]*)", "\"$1\""));
         Object value = type.contains("type: int") ? (Object) Integer.valueOf(stored) : Long.valueOf(stored);
         assertThat(schema.read(write(schema, value), 0)).hasToString(expected.replace('\'', '"'));
+    }
+
+    /** A duration has months, days and milliseconds, each in four bytes with the lowest first. */
+    @ParameterizedTest
+    @CsvSource({
+        "uuid, 0e2f3c4d000040008000000000000001, 0e2f3c4d-0000-4000-8000-000000000001",
+        "duration, 0100000002000000ac0d0000, P1M2DT3.500S"
+    })
+    void fixedBytesAreReadAsTheirLogicalType(String logicalType, String hex, String expected) {
+        byte[] bytes = HexFormat.of().parseHex(hex);
+        String type = """
+                {"type": "fixed", "name": "Value", "size": %d, "logicalType": "%s"}""";
+        AvroSchema schema = schema(type.formatted(bytes.length, logicalType));
+
+        assertThat(schema.read(bytes, 0)).isEqualTo(StringNode.valueOf(expected));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.ledger;
 
+import static dev.eventreceipts.fixtures.AwaitDefaults.PROMPTLY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -137,7 +138,8 @@ class DatabaseIntegrationTests {
         setReadOnly("on");
         try {
             await().until(() -> receiver.get(READINESS).status() == 503);
-            await().during(Duration.ofSeconds(3))
+            await().atMost(PROMPTLY)
+                    .during(Duration.ofSeconds(3))
                     .until(() -> receiver.get(READINESS).status() == 503);
             assertThat(receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
                             .line())

@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.provider;
 
+import static dev.eventreceipts.fixtures.AwaitDefaults.PROMPTLY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
@@ -201,7 +202,7 @@ class ForwardIntegrationTests {
 
         assertThat(second.isSigned("stripe", SECRET)).isTrue();
         assertThat(second.headers.get("Idempotency-Key")).isEqualTo(first.headers.get("Idempotency-Key"));
-        assertThat(ada.get("/rejections?id=" + id).body().path("items")).isEmpty();
+        assertThat(ada.get("/rejections?id=" + id).items()).isEmpty();
     }
 
     private void sendStripeEvent(String path, String secret, String eventId) {
@@ -209,7 +210,8 @@ class ForwardIntegrationTests {
     }
 
     private String awaitMessage(String outcome) {
-        return await().until(
+        return await().atMost(PROMPTLY)
+                .until(
                         () -> ada.get("/messages?outcome=" + outcome + "&id=" + id)
                                 .text(),
                         text -> text.contains(id));
@@ -351,8 +353,7 @@ class ForwardIntegrationTests {
         Response answer = send("slack", "{\"type\":\"url_verification\",\"challenge\":\"" + id + "\"}");
 
         assertThat(answer.text()).isEqualTo(id);
-        assertThat(ada.get("/receipts?type=url_verification").body().path("items"))
-                .isEmpty();
+        assertThat(ada.get("/receipts?type=url_verification").items()).isEmpty();
     }
 
     /** Adyen sends one item per request. Anybody who has captured items can make a list of them. */
@@ -556,7 +557,7 @@ class ForwardIntegrationTests {
 
         await().until(() -> ada.get(erasure.headers().get("Location")).state().equals("finished"));
         assertThat(storedRequests()).containsOnlyNulls();
-        assertThat(ada.get("/rejections?id=" + id).body().path("items")).isEmpty();
+        assertThat(ada.get("/rejections?id=" + id).items()).isEmpty();
     }
 
     @Test

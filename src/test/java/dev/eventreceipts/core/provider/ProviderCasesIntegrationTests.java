@@ -113,12 +113,13 @@ class ProviderCasesIntegrationTests {
         Response receipt = await().until(
                         () -> operator.get(href), found -> !found.at("/outcome").equals("pending"));
         Map<String, String> actual = new HashMap<>(Map.of("outcome", receipt.at("/outcome")));
-        if (!before.at("/items/0/href").isEmpty()) {
+        if (!before.items().isEmpty()) {
             actual.put(
                     "outcome",
                     receipt.at("/duplicates").equals(before.at("/items/0/duplicates")) ? "conflict" : "duplicate");
         }
-        List.of("id", "type", "subject", "time").forEach(name -> actual.put(name, receipt.at("/event/" + name)));
+        List.of("id", "type", "subject", "time")
+                .forEach(name -> actual.put(name, receipt.find("/event/" + name).orElse("")));
         return actual;
     }
 }

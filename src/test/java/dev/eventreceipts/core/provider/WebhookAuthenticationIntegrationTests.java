@@ -24,11 +24,15 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Webhooks that the providers' own libraries sign, and senders with tokens. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class WebhookAuthenticationIntegrationTests extends AbstractWebhookIntegrationTests {
 
     @Test
@@ -95,7 +99,7 @@ class WebhookAuthenticationIntegrationTests extends AbstractWebhookIntegrationTe
                 .isEqualTo(200);
         assertThat(post("/webhooks/slack", "ssl_check=0&token=a&command=forged").status())
                 .isEqualTo(401);
-        assertThat(ada.get("/rejections?type=forged").body().path("items")).isEmpty();
+        assertThat(ada.get("/rejections?type=forged").items()).isEmpty();
     }
 
     @Test
@@ -200,7 +204,7 @@ class WebhookAuthenticationIntegrationTests extends AbstractWebhookIntegrationTe
         assertThat(post("/webhooks/notion", body, "X-Notion-Signature", hexSignature("made-up-secret", body))
                         .text())
                 .isEqualTo("ok");
-        assertThat(ada.get("/rejections?producer=notion").body().path("items")).isEmpty();
+        assertThat(ada.get("/rejections?producer=notion").items()).isEmpty();
         assertThat(slack("application/json", "{\"type\":\"url_verification\",\"token\":\"hidden\"}")
                         .line())
                 .as("without its challenge")
@@ -314,6 +318,7 @@ class WebhookAuthenticationIntegrationTests extends AbstractWebhookIntegrationTe
     }
 
     @Test
+    @Order(1) // No other test may have loaded the issuer's keys yet.
     void keysAreLoadedWhenFirstNeededAndCachedWhileTheIssuerIsUnavailable() throws Exception {
         Function<String, String> push = token -> post(
                         "/webhooks/pubsub", "{\"message\":{\"messageId\":\"1\"}}", "Authorization", "Bearer " + token)

@@ -46,8 +46,7 @@ class WebhookLimitIntegrationTests extends AbstractWebhookIntegrationTests {
 
         for (String state : List.of("effect-recorded", "duplicate-or-replay-suppressed")) {
             JsonNode answers = post("/webhooks/mailtrap", body, "Mailtrap-Signature", signature)
-                    .body()
-                    .path("items");
+                    .items();
 
             assertThat(answers).hasSameSizeAs(items);
             assertThat(answers.valueStream().limit(odd.size())).allMatch(answer -> answer.has("rejection"));
@@ -119,7 +118,7 @@ class WebhookLimitIntegrationTests extends AbstractWebhookIntegrationTests {
         Response response = post("/webhooks/lists?token=made-up-token", "[" + "1,".repeat(20_000) + "1]");
 
         assertThat(response.line()).isEqualTo("413 rejected event-too-large");
-        assertThat(ada.get("/rejections?producer=lists").body().path("items")).hasSize(1);
+        assertThat(ada.get("/rejections?producer=lists").items()).hasSize(1);
     }
 
     @Test
@@ -131,7 +130,7 @@ class WebhookLimitIntegrationTests extends AbstractWebhookIntegrationTests {
                             + "\r\nX-Shopify-Topic: " + "x".repeat(5_000) + "\r\nContent-Length: 9999999\r\n\r\n");
         }
 
-        JsonNode kept = ada.get("/rejections?producer=shopify&limit=200").body().path("items");
+        JsonNode kept = ada.get("/rejections?producer=shopify&limit=200").items();
         assertThat(kept).hasSize(1);
         assertThat(kept.at("/0/count").asInt()).isEqualTo(110);
         assertThat(kept.toString()).doesNotContain("xxx");
@@ -212,7 +211,7 @@ class WebhookLimitIntegrationTests extends AbstractWebhookIntegrationTests {
                 how);
 
         assertThat(response.line()).isEqualTo("500  body-already-read");
-        assertThat(ada.get("/rejections?id=" + id).body().path("items")).isEmpty();
+        assertThat(ada.get("/rejections?id=" + id).items()).isEmpty();
         assertThat(log).contains("Let that filter skip the addresses below event-receipts.path");
     }
 

@@ -73,7 +73,7 @@ class WebhookRejectionIntegrationTests extends AbstractWebhookIntegrationTests {
         Response response = acme(version, "text/plain", body);
 
         assertThat(response.line()).isEqualTo(expected);
-        assertThat(ada.get(response.at("/rejection") + response.at("/receipts/0/href"))
+        assertThat(ada.get(response.find("/rejection").orElseGet(() -> response.at("/receipts/0/href")))
                         .text())
                 .contains(id, "https://acme.example")
                 .doesNotContain("made-up-token");
@@ -95,8 +95,7 @@ class WebhookRejectionIntegrationTests extends AbstractWebhookIntegrationTests {
         String body = subscription("2025-02-24.acacia", "{\"%s\":1}".formatted(member));
         stripe("stripe-test", "whsec_test-secret", body.replace("updated", action));
         JsonNode incident = ada.get("/incidents")
-                .body()
-                .path("items")
+                .items()
                 .valueStream()
                 .filter(each -> each.at("/rejections/0/type").asString("").endsWith(action))
                 .map(each -> each.at("/rejections/0"))
@@ -140,7 +139,7 @@ class WebhookRejectionIntegrationTests extends AbstractWebhookIntegrationTests {
         ada.postJson("/replays", "{\"events\":{\"consumer\":\"late@1\"}}");
 
         await().untilAsserted(() -> assertThat(
-                        ada.get("/receipts?consumer=late@1").body().at("/items/0/projection/tag"))
+                        ada.get("/receipts?consumer=late@1").items().at("/0/projection/tag"))
                 .hasToString("[\"a b\",\"100%\"]"));
     }
 

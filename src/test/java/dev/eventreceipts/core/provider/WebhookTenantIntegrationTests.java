@@ -32,9 +32,7 @@ class WebhookTenantIntegrationTests extends AbstractWebhookIntegrationTests {
 
         assertThat(ada.get("/receipts?id=" + id).body().findValuesAsString("source"))
                 .containsExactly("urn:webhook:accounts/b.example", "urn:webhook:accounts/acme");
-        assertThat(ada.get("/receipts?source=urn:webhook:accounts/b.example")
-                        .body()
-                        .path("items"))
+        assertThat(ada.get("/receipts?source=urn:webhook:accounts/b.example").items())
                 .hasSize(1);
         assertThat(running.bean(Traffic.class)
                         .flushAndFind(new Traffic.Filter(null, "accounts", null, null, null, null, null)))
@@ -82,7 +80,7 @@ class WebhookTenantIntegrationTests extends AbstractWebhookIntegrationTests {
                 .isEqualTo("schema-version-not-accepted");
 
         stopWaitingForCopies();
-        assertThat(ada.get("/incidents").body().path("items").valueStream())
+        assertThat(ada.get("/incidents").items().valueStream())
                 .map(incident -> incident.path("title").asString()
                         + incident.path("detail").asString())
                 .anyMatch(text -> text.contains("schema version (not shown) from accounts"))

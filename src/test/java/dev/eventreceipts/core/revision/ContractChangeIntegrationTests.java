@@ -107,7 +107,9 @@ class ContractChangeIntegrationTests {
     }
 
     private static String problem() {
-        return receiver.get("/consumers").at("/problem");
+        var consumers = receiver.get("/consumers");
+        assertThat(consumers.status()).isEqualTo(200);
+        return consumers.find("/problem").orElse("");
     }
 
     private static String invalid() {

@@ -112,8 +112,7 @@ class SharedContractsIntegrationTests {
                 .hasSize(2)
                 .allSatisfy(receiver ->
                         assertThat(receiver.metadata().declarations()).containsKey("both"));
-        assertThat(one.client.get("/consumers/both/revisions").body().path("items"))
-                .hasSize(1);
+        assertThat(one.client.get("/consumers/both/revisions").items()).hasSize(1);
     }
 
     @Test
@@ -202,8 +201,7 @@ class SharedContractsIntegrationTests {
                     "--event-receipts.targets.billing.url=" + billing.url(),
                     "--event-receipts.targets.billing.idempotent=true")) {
                 await().until(() -> old.client.get(message).at("/outcome").equals("delivered"));
-                assertThat(old.client.get("/target-failures").body().path("items"))
-                        .isEmpty();
+                assertThat(old.client.get("/target-failures").items()).isEmpty();
                 assertThat(read(browser, next, "/console/instances"))
                         .contains("2 running instances", "Target or listener billing\t2")
                         .contains(", process " + ProcessHandle.current().pid())
@@ -249,8 +247,7 @@ class SharedContractsIntegrationTests {
         Response replayed = two.client.postJson(rejected.at("/rejection") + "/replay", "{}");
 
         assertThat(replayed.at("/state")).isEqualTo("effect-recorded");
-        assertThat(two.client.get("/consumers/linked/revisions").body().path("items"))
-                .hasSize(2);
+        assertThat(two.client.get("/consumers/linked/revisions").items()).hasSize(2);
     }
 
     @Test
@@ -311,10 +308,9 @@ class SharedContractsIntegrationTests {
 
         one.files.write("changed", contract("changed", 2));
         Response replay = one.client.postJson("/replays", "{\"rejections\": {\"consumer\": \"changed\"}}");
-        await().until(() -> one.client
-                .get(replay.at("/href"))
-                .at("/results/effect-recorded")
-                .equals("1"));
+        await().untilAsserted(
+                        () -> assertThat(one.client.get(replay.at("/href")).at("/results/effect-recorded"))
+                                .isEqualTo("1"));
 
         String rejection = two.deliver("changed", 3).at("/rejection");
         one.files.write("changed", contract("changed", 3));

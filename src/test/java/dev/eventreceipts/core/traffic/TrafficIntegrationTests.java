@@ -225,8 +225,7 @@ class TrafficIntegrationTests {
             assertThat(check("currency").at("/newlyRejected/count")).isEqualTo("3");
             assertThat(new ReceiverClient(port)
                             .get("/receipts?source=" + source)
-                            .body()
-                            .path("items"))
+                            .items())
                     .hasSize(3);
 
             jdbc.execute("alter table event_receipts_traffic drop constraint failing");
@@ -267,12 +266,10 @@ class TrafficIntegrationTests {
                     .as("known events, also of the kinds that are not tried")
                     .isCloseTo(recorded, Percentage.withPercentage(1)));
             assertThat(receiver.get("/receipts?id=" + source + "-" + (events - 1))
-                            .body()
-                            .path("items"))
+                            .items())
                     .hasSize(1);
             assertThat(receiver.get("/receipts?source=" + source + ":" + (events - 1))
-                            .body()
-                            .path("items"))
+                            .items())
                     .hasSize(1);
             await().until(() ->
                     receiver.get("/consumers/orders-projection@1/usage").text().contains("(other sources)"));
@@ -291,7 +288,7 @@ class TrafficIntegrationTests {
                 Response page = receiver.get(
                         "/receipts?limit=200&subject=same" + (cursor.isEmpty() ? "" : "&cursor=" + cursor));
                 listed.addAll(page.body().findValuesAsString("href"));
-                cursor = page.at("/next");
+                cursor = page.nextCursor().orElse("");
             } while (!cursor.isEmpty());
             assertThat(listed)
                     .doesNotHaveDuplicates()

@@ -85,10 +85,7 @@ class DefaultRulesIntegrationTests {
         assertThat(response.body().path("receipts").findValuesAsString("consumer"))
                 .containsExactly("plain");
         for (String list : List.of("/rejections", "/receipts")) {
-            assertThat(running.client()
-                            .get(list + "?schemaVersion=1&id=" + id)
-                            .body()
-                            .path("items"))
+            assertThat(running.client().get(list + "?schemaVersion=1&id=" + id).items())
                     .hasSize(1);
         }
         assertThat(running.client()
@@ -135,7 +132,7 @@ class DefaultRulesIntegrationTests {
 
         send("star", "application/json", "{\"schemaVersion\":\"%s\",\"theNote\":\"a\"}".formatted(version));
 
-        for (JsonNode incident : running.client().get("/incidents").body().required("items")) {
+        for (JsonNode incident : running.client().get("/incidents").items()) {
             Response page = running.client()
                     .get("/console/incidents/" + incident.path("id").asString());
             assertThat(page.status()).isEqualTo(200);

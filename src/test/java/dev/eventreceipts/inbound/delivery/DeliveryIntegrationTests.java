@@ -101,7 +101,7 @@ class DeliveryIntegrationTests {
 
             Response allRejected = batch(event(rejected, 3), event(ReceiverClient.newId(), 3));
             assertThat(allRejected.line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
-            assertThat(allRejected.body().path("items")).hasSize(2);
+            assertThat(allRejected.body().required("items")).hasSize(2);
         }
 
         @Test

@@ -11,6 +11,7 @@ import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
 import dev.eventreceipts.core.rejection.RejectionRepository;
+import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.fixtures.OnH2;
 import dev.eventreceipts.fixtures.Project;
 import dev.eventreceipts.fixtures.ReceiverClient;
@@ -40,6 +41,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -85,6 +87,8 @@ class TopicIntegrationTests {
         broker.brokerProperties(
                 Map.of("group.max.session.timeout.ms", "10000", "group.initial.rebalance.delay.ms", "0"));
         broker.afterPropertiesSet();
+        broker.addTopics(new NewTopic("notes", 1, (short) 1)
+                .configs(Map.of("max.message.bytes", "2000", "cleanup.policy", "compact")));
         running = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
                 "--spring.config.additional-location=classpath:secured.yaml",
@@ -95,6 +99,7 @@ class TopicIntegrationTests {
                 "--event-receipts.producers.warehouse.webhook.id={count-id}",
                 "--event-receipts.producers.warehouse.webhook.type={/kind}",
                 "--event-receipts.targets.events.topic=events",
+                "--event-receipts.targets.notes.topic=notes",
                 "--event-receipts.targets.steps.topic=steps");
         producer = running.client().as("Bearer shop-token");
         operator = running.client().asOperator("ada");
@@ -127,7 +132,7 @@ class TopicIntegrationTests {
     }
 
     private static JsonNode find(String path, String id) {
-        return operator.get(path + "?id=" + ReceiverClient.encode(id)).body().path("items");
+        return operator.get(path + "?id=" + ReceiverClient.encode(id)).items();
     }
 
     private static JsonNode awaitOne(String path, String id) {
@@ -539,6 +544,23 @@ class TopicIntegrationTests {
         assertThat(awaitSentOn(id).value())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo("{\"schemaVersion\":2,\"orderNumber\":\"A-7\",\"status\":\"paid\",\"orderId\":\"A-7\"}");
+    }
+
+    /** The topic has a size limit. It is also compacted, so it refuses a record without a key. */
+    @ParameterizedTest
+    @Tag("slow")
+    @CsvSource({"3000, failed, too large for the topic", "1, retrying, not acknowledged by Kafka"})
+    void recordThatTheTopicRefusesIsNotDelivered(int size, String outcome, String result) {
+        String id = ReceiverClient.newId();
+        Map<String, String> headers =
+                new EventBuilder().id(id).source(SOURCE).type("note").headers();
+        String data = ReceiverClient.data(1, "x".repeat(size));
+
+        String message = "/messages/" + producer.post("/events", headers, data).at("/receipts/0/id");
+
+        await().untilAsserted(
+                        () -> assertThat(operator.get(message).at("/result")).contains(result));
+        assertThat(operator.get(message).at("/outcome")).isEqualTo(outcome);
     }
 
     @Test

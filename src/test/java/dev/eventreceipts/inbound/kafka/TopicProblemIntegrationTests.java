@@ -415,12 +415,7 @@ class TopicProblemIntegrationTests {
     }
 
     private static List<JsonNode> incidents(RunningReceiver receiver) {
-        return receiver.client()
-                .get("/incidents")
-                .body()
-                .required("items")
-                .valueStream()
-                .toList();
+        return receiver.client().get("/incidents").items().valueStream().toList();
     }
 
     private static String summarize(JsonNode incident) {

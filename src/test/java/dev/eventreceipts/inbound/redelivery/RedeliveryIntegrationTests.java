@@ -41,7 +41,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** GitHub's missed events come back by themselves. */
@@ -49,7 +48,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 class RedeliveryIntegrationTests {
 
     private static final String SOURCE = "urn:webhook:github";
-    private static final String BOB = "Basic " + HttpHeaders.encodeBasicAuth("bob", "bob-password", null);
     private static final String BOBS_HASH = "$2a$04$4nXst8Xj/EoaWHN8h2Rdxuzyz53lCNWfSk7AxdhWg01V/RBf3oTpq";
 
     @Nested
@@ -353,7 +351,8 @@ class RedeliveryIntegrationTests {
                 assertThat(incident.subject()).isEqualTo("github");
                 assertThat(incident.detail()).contains("401", "Replace redelivery.token");
             });
-            assertThat(receiver.client().as(BOB).get("/incidents").text()).contains("redelivery-failing");
+            assertThat(receiver.client().asOperator("bob").get("/incidents").text())
+                    .contains("redelivery-failing");
             github.override(request -> new Response(200, Map.of(), "\"" + GitHubStandIn.TOKEN + "\""));
             check();
             assertThat(findIncidents().toString()).contains("not a list").doesNotContain(GitHubStandIn.TOKEN);

@@ -152,7 +152,7 @@ class IncidentRecoveryIntegrationTests {
         String closed = open("/console/incidents").asNormalizedText();
         assertThat(reported).allSatisfy(title -> assertThat(closed).containsOnlyOnce(title));
         for (RunningReceiver each : instances) {
-            assertThat(asAda(each).get("/incidents").body().path("items")).isEmpty();
+            assertThat(asAda(each).get("/incidents").items()).isEmpty();
             assertThat(asAda(each).get("/incidents/closed").body().findValuesAsString("title"))
                     .containsExactlyInAnyOrderElementsOf(reported);
             assertThat(asAda(each).get("/actuator/prometheus").text()).doesNotContain("event_receipts_incidents_open{");
@@ -319,7 +319,7 @@ class IncidentRecoveryIntegrationTests {
         reported.add(title);
         awaitReport("Incident opened: " + title);
         for (RunningReceiver each : instances) {
-            assertThat(asAda(each).get("/incidents").body().path("items"))
+            assertThat(asAda(each).get("/incidents").items())
                     .map(item -> item.path("title").asString())
                     .containsOnlyOnce(title);
             assertThat(asAda(each).get("/actuator/prometheus").text())

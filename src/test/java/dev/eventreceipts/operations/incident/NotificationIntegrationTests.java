@@ -184,6 +184,7 @@ class NotificationIntegrationTests {
         String event = "{\"id\":\"once\",\"type\":\"builds.ok\",\"branch\":\"main\"}";
         post(TOKEN, event);
         checkForChanges();
+        backdate("producer", "failure_until", "name = 'ci'", "3 days"); // Other tests send wrong requests.
         backdate("producer", "last_event_at", "name = 'ci'");
         eventually(() -> assertThat(messagesAbout(title)).hasSize(1));
         assertThat(messagesAbout(title).get(0))
@@ -341,8 +342,7 @@ class NotificationIntegrationTests {
         String title = "Events of incidents are failing";
         isChatBroken = true;
         second.client().as("Bearer shop-token").post("/events", Map.of(), "no event");
-        eventually(() -> assertThat(ada.get("/messages?outcome=failed").body().path("items"))
-                .hasSizeGreaterThan(1));
+        eventually(() -> assertThat(ada.get("/messages?outcome=failed").items()).hasSizeGreaterThan(1));
         checkForChanges();
         checkForChanges();
         assertThat(countNotificationsAbout(title)).isEqualTo(1);
@@ -359,8 +359,7 @@ class NotificationIntegrationTests {
 
         eventually(() -> {
             ada.get("/messages?outcome=failed")
-                    .body()
-                    .path("items")
+                    .items()
                     .forEach(message -> decide("/messages/" + message.path("id").asString() + "/retry"));
             assertThat(messagesAbout(title)).hasSize(2).last().asString().startsWith("Incident closed");
         });
@@ -389,8 +388,7 @@ class NotificationIntegrationTests {
         changeContract(file, recipe);
 
         assertThat(countNotificationsAbout("builds.quiet")).isEqualTo(1);
-        assertThat(ada.get("/rejections?source=urn:event-receipts").body().path("items"))
-                .isEmpty();
+        assertThat(ada.get("/rejections?source=urn:event-receipts").items()).isEmpty();
     }
 
     @Test
@@ -408,7 +406,7 @@ class NotificationIntegrationTests {
         checkForChanges();
         post(TOKEN, event);
         checkForChanges();
-        assertThat(ada.get("/incidents").text()).doesNotContain(title, "may be missing");
+        assertThat(ada.get("/incidents").text()).doesNotContain(title, "from ci may be missing");
 
         post("the-new-secret", event);
         checkForChanges();
@@ -436,7 +434,7 @@ class NotificationIntegrationTests {
         assertThat(first.consolePage(page))
                 .contains("Valid requests arrive again", "7 requests", ">Dismiss<")
                 .doesNotContain("chip bad");
-        assertThat(ada.get("/incidents").text()).doesNotContain("may be missing");
+        assertThat(ada.get("/incidents").text()).doesNotContain("from ci may be missing");
 
         for (int i = 0; i < 3; i++) {
             post("a-third-secret", event);
@@ -596,8 +594,7 @@ class NotificationIntegrationTests {
     private static JsonNode findOpen(RunningReceiver instance, String title) {
         List<JsonNode> found = asAda(instance)
                 .get("/incidents")
-                .body()
-                .path("items")
+                .items()
                 .valueStream()
                 .filter(each -> each.path("title").asString().equals(title))
                 .toList();

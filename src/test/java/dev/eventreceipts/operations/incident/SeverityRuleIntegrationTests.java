@@ -73,14 +73,26 @@ class SeverityRuleIntegrationTests {
             String contract =
                     "{ id: %1$s, types: [%1$s], when: ['/status!=0'], reads: [{ field: status, type: integer }]%2$s }";
             Map<String, String> consumers = Map.of(
-                    "plain", "",
-                    "poisoned", "",
-                    "redelivered", "",
-                    "filtered", "",
-                    "retried", ", deliver-to: single",
-                    "failing", ", deliver-to: shared",
-                    "neighbour", ", deliver-to: shared",
-                    "ordered", ", deliver-to: queue, order: { key: subject, mode: strict }");
+                    "plain",
+                    "",
+                    "poisoned",
+                    "",
+                    "redelivered",
+                    "",
+                    "filtered",
+                    "",
+                    "first",
+                    "",
+                    "second",
+                    "",
+                    "retried",
+                    ", deliver-to: single",
+                    "failing",
+                    ", deliver-to: shared",
+                    "neighbour",
+                    ", deliver-to: shared",
+                    "ordered",
+                    ", deliver-to: queue, order: { key: subject, mode: strict }");
             consumers.forEach((id, rest) -> contracts.write(id, contract.formatted(id, rest)));
             target = new WebServer(request -> {
                 int status = JsonMapper.shared()
@@ -150,6 +162,19 @@ class SeverityRuleIntegrationTests {
         }
 
         @Test
+        void criticalIncidentStaysCriticalWhenAnotherOpens() {
+            for (String type : List.of("first", "second")) {
+                for (int i = 0; i < 5; i++) {
+                    send(type, "poison-" + i, INVALID);
+                }
+                assertThat(findCritical()).contains(type);
+            }
+            send("neighbour", ReceiverClient.newId(), "200");
+
+            assertThat(findCritical()).containsExactlyInAnyOrder("first", "second");
+        }
+
+        @Test
         void eventsBehindAFailedOneCount() {
             for (String status : List.of("422", "200", "200", "200", "200")) {
                 assertThat(findCritical()).doesNotContain("ordered");
@@ -169,7 +194,7 @@ class SeverityRuleIntegrationTests {
 
             contracts.write("renamed", "{ id: renamed, types: [plain.v2] }");
             await().until(() -> running.client().get("/consumers/renamed/usage").status() == 200);
-            assertThat(running.client().get("/consumers/renamed/usage").body().path("items"))
+            assertThat(running.client().get("/consumers/renamed/usage").items())
                     .as("a later subscriber has rejected nothing")
                     .isEmpty();
         }

@@ -30,7 +30,6 @@ import tools.jackson.databind.json.JsonMapper;
  */
 abstract class AbstractReplayIntegrationTests {
 
-    static final Map<String, String> JSON = Map.of("Content-Type", "application/json");
     static final ContractDirectory CONTRACTS = new ContractDirectory();
 
     @LocalServerPort
@@ -95,7 +94,7 @@ abstract class AbstractReplayIntegrationTests {
                 .mapToObj(number -> json(Integer.toString(number), ReceiverClient.data(schemaVersion, "paid")))
                 .toList();
         Map<String, String> headers = Map.of("Content-Type", "application/cloudevents-batch+json");
-        assertThat(receiver.post("/events", headers, batch.toString()).body().path("items"))
+        assertThat(receiver.post("/events", headers, batch.toString()).body().required("items"))
                 .hasSize(events);
     }
 
@@ -119,8 +118,7 @@ abstract class AbstractReplayIntegrationTests {
 
     JsonNode openRejections(String filter) {
         return receiver.get("/rejections?resolution=open&source=" + source + filter)
-                .body()
-                .path("items");
+                .items();
     }
 
     void acceptVersions(int... versions) {

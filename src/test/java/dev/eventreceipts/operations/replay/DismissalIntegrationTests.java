@@ -51,7 +51,7 @@ class DismissalIntegrationTests {
             receiver.binary(id, ReceiverClient.data(3, "paid"));
 
             assertThat(receiver.get(rejection).at("/resolution")).isEqualTo("open");
-            assertThat(receiver.get(rejection).at("/closedAt")).isEmpty();
+            assertThat(receiver.get(rejection).find("/closedAt")).isEmpty();
             acceptVersions(3);
             assertThat(act(rejection + "/replay", "").line()).isEqualTo("201 effect-recorded");
         }

@@ -263,8 +263,7 @@ class EventReplayIntegrationTests {
             JsonNode finished = awaitState(start(body.formatted(source)), "finished");
             assertThat(finished.path("results").toString()).isEqualTo("{\"effect-recorded\":3}");
             assertThat(receiver.get("/receipts?consumer=invoices&source=" + source)
-                            .body()
-                            .path("items"))
+                            .items())
                     .hasSize(3);
 
             JsonNode again = awaitState(start(body.formatted(source)), "finished");
@@ -355,9 +354,8 @@ class EventReplayIntegrationTests {
         }
 
         private List<String> filteredIds() {
-            JsonNode receipts = receiver.get("/receipts?filtered=true&source=" + source)
-                    .body()
-                    .path("items");
+            JsonNode receipts =
+                    receiver.get("/receipts?filtered=true&source=" + source).items();
             return receipts.valueStream()
                     .map(receipt -> receipt.at("/event/id").stringValue())
                     .toList();
@@ -365,8 +363,8 @@ class EventReplayIntegrationTests {
 
         private JsonNode receiptOf(String id) {
             return receiver.get("/receipts?source=" + source + "&id=" + id)
-                    .body()
-                    .at("/items/0");
+                    .items()
+                    .at("/0");
         }
     }
 }

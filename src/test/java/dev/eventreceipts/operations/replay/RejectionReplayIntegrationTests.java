@@ -170,7 +170,7 @@ class RejectionReplayIntegrationTests {
             act(rejection + "/dismiss", "{\"operator\":\"bob\",\"reason\":\"a test\"}");
             act(rejection + "/dismiss", "{\"operator\":\"eve\",\"reason\":\"too late\"}");
 
-            assertThat(receiver.get("/audit?target=" + rejection).body().path("items"))
+            assertThat(receiver.get("/audit?target=" + rejection).items())
                     .extracting(entry -> "%s %s %s %s"
                             .formatted(
                                     entry.path("operator").stringValue(),
@@ -190,7 +190,7 @@ class RejectionReplayIntegrationTests {
                     Together.times(8, number -> act(rejection + "/replay", "").status());
 
             assertThat(statuses).containsOnlyOnce(201).containsOnly(201, 409);
-            assertThat(receiver.get("/receipts?source=" + source).body().path("items"))
+            assertThat(receiver.get("/receipts?source=" + source).items())
                     .singleElement()
                     .satisfies(receipt -> assertThat(receipt.path("duplicates").intValue())
                             .as("a replay is no delivery")

@@ -89,8 +89,7 @@ class RejectionResolverIntegrationTests {
             awaitState(start("{\"events\":{\"consumer\":\"orders\",\"source\":\"%s\"}}".formatted(source)), "finished");
 
             assertThat(receiver.get("/receipts?type=order.shipped&source=" + source)
-                            .body()
-                            .path("items"))
+                            .items())
                     .hasSize(1);
         }
 

@@ -86,7 +86,7 @@ class ReplayAfterRetentionIntegrationTests {
 
         assertThat(replayed.line()).isEqualTo("200 duplicate-or-replay-suppressed");
         assertThat(receiver.get(rejection).at("/resolution")).isEqualTo("resolved");
-        assertThat(receiver.get("/messages").body().required("items")).isEmpty();
+        assertThat(receiver.get("/messages").items()).isEmpty();
     }
 
     @Test

@@ -1,10 +1,10 @@
 package dev.eventreceipts.operations.replay;
 
-import static dev.eventreceipts.operations.replay.AbstractReplayIntegrationTests.JSON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.fixtures.Browsers;
 import dev.eventreceipts.fixtures.OnH2;
 import dev.eventreceipts.fixtures.OnPostgres;
 import dev.eventreceipts.fixtures.PostgresServer;
@@ -16,12 +16,16 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import org.htmlunit.WebClient;
+import org.htmlunit.html.HtmlButton;
+import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -69,10 +73,10 @@ class ReplayJobIntegrationTests {
                         "--event-receipts.targets.shop.idempotent=true",
                         "--event-receipts.targets.shop.url=" + shop.url())) {
             ReceiverClient receiver = second.client();
-            String replay = receiver.post("/replays", JSON, "{\"events\":{\"consumer\":\"mail\"}}")
+            String replay = receiver.postJson("/replays", "{\"events\":{\"consumer\":\"mail\"}}")
                     .at("/href");
             await().until(() -> receiver.get(replay).at("/state").equals("finished"));
-            receiver.post("/replays", JSON, "{\"rejections\":{},\"rate\":100}");
+            receiver.postJson("/replays", "{\"rejections\":{},\"rate\":100}");
 
             await().until(() -> sent.size() == ids.size());
             assertThat(sent).isEqualTo(ids);
@@ -220,6 +224,26 @@ class ReplayJobIntegrationTests {
             assertThat(receiver.get("/replays").at("/items/0/href")).isEqualTo(replay);
             assertThat(receiver.get("/audit?target=" + replay).at("/items/0/reason"))
                     .isEqualTo("accepts 3 now");
+        }
+
+        @Test
+        void buttonsOfTheConsolePauseResumeAndStopAReplay() throws IOException {
+            deliverBatch(100, 3);
+            String replay = start("{\"rejections\":%s,\"rate\":1}".formatted(ofThisTest()));
+            String path = "/console/replay/" + receiver.get(replay).at("/id");
+            List<String> states = new ArrayList<>();
+
+            try (WebClient browser = Browsers.withoutScripts()) {
+                HtmlPage page =
+                        browser.getPage(receiver.request(path).build().uri().toURL());
+                for (String label : List.of("Pause", "Resume", "Stop")) {
+                    page = page.<HtmlButton>getFirstByXPath("//button[.='" + label + "']")
+                            .click();
+                    states.add(receiver.get(replay).state());
+                }
+            }
+
+            assertThat(states).containsExactly("paused", "running", "cancelled");
         }
 
         @Test

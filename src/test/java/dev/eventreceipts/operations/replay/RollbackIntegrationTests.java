@@ -115,19 +115,19 @@ class RollbackIntegrationTests {
 
             assertThat(responses).extracting(Response::status).containsOnly(200);
             assertThat(responses)
-                    .allMatch(response -> !response.at("/rejection").isEmpty());
+                    .allMatch(response -> response.find("/rejection").isPresent());
             assertThat(incidents()).contains("No consumer subscribes to build.done");
 
             var incident = RejectionFilter.ALL.withCause("type-not-in-contract", "", "ci", "build.done", "1");
             running.bean(DismissalService.class).dismissAll(incident, "ada", "removed on purpose");
             running.close();
             start();
-            await().until(() -> !send("build.done", "").at("/rejection").isEmpty());
+            await().until(() -> send("build.done", "").find("/rejection").isPresent());
             String other = send("build.failed", "").at("/rejection");
             await().untilAsserted(() ->
                     assertThat(incidents()).contains("build.failed").doesNotContain("build.done"));
 
-            ada().post(other + "/dismiss", AbstractReplayIntegrationTests.JSON, """
+            ada().postJson(other + "/dismiss", """
                     {"reason":"the last one of its incident"}""");
             send("build.failed", "");
             assertThat(incidents()).doesNotContain("build.failed");
@@ -192,8 +192,7 @@ class RollbackIntegrationTests {
             }
             assertThat(countMessages("orders")).isEqualTo(2 + 5);
             await().until(() -> ada().get("/rejections?resolution=open&type=order.cancelled")
-                            .body()
-                            .path("items")
+                            .items()
                             .size()
                     <= 1);
         }
@@ -272,9 +271,8 @@ class RollbackIntegrationTests {
             JsonNode incident = findIncidents("unwanted").get(0);
             assertThat(incident.toString()).contains("events-missing", "critical", "has missed 1 event");
 
-            ada().post(
+            ada().postJson(
                             "/incidents/" + incident.path("id").asString() + "/dismiss",
-                            AbstractReplayIntegrationTests.JSON,
                             "{\"reason\":\"not needed\",\"count\":1}");
 
             assertThat(findIncidents("unwanted")).isEmpty();
@@ -339,10 +337,7 @@ class RollbackIntegrationTests {
 
         private void declareAndPause(String consumer) throws IOException {
             declare(consumer, "types: [note.%s], deliver-to: nowhere".formatted(consumer));
-            ada().post(
-                            "/consumers/" + consumer + "/pause",
-                            AbstractReplayIntegrationTests.JSON,
-                            "{\"reason\":\"maintenance\"}");
+            ada().postJson("/consumers/" + consumer + "/pause", "{\"reason\":\"maintenance\"}");
         }
 
         private void missOneEvent(String consumer) throws IOException {
@@ -361,8 +356,7 @@ class RollbackIntegrationTests {
 
         private List<JsonNode> findIncidents(String consumer) {
             return ada().get("/incidents")
-                    .body()
-                    .path("items")
+                    .items()
                     .valueStream()
                     .filter(incident -> incident.path("subject").asString().equals(consumer))
                     .toList();
@@ -395,7 +389,7 @@ class RollbackIntegrationTests {
         }
 
         private String incidents() {
-            return ada().get("/incidents").body().path("items").toString();
+            return ada().get("/incidents").items().toString();
         }
 
         private void declare(String consumer, String contract) throws IOException {

@@ -293,6 +293,23 @@ class ErasureIntegrationTests {
         }
 
         @Test
+        void subjectIsFoundInQuotesIfTheInputCannotBeParsed() {
+            String name = newName();
+            String other = newName();
+            String truncated = "[{\"subject\":\"%s\",\"data\":\"%s\",";
+            assertThat(receiver.post("/events", BATCH, truncated.formatted("order-31", name))
+                            .status())
+                    .isEqualTo(400);
+            String kept = receiver.post("/events", BATCH, truncated.formatted("order-312", other))
+                    .at("/rejection");
+
+            erase("\"subject\":\"order-31\"", "a request");
+
+            assertIsGone(name);
+            assertThat(receiver.get(kept).text()).contains(other);
+        }
+
+        @Test
         void erasureContinuesAfterARestartAndNeverStoresItsText() {
             String name = newName();
             String unknown = newName();

@@ -177,10 +177,10 @@ class RetentionIntegrationTests {
             assertThat(receiver.get(receipt).at("/event/dataRemoved")).isEqualTo("true");
             assertThat(receiver.get(receipt).body().at("/event").has("data")).isFalse();
             assertThat(receiver.get(closed).status()).isEqualTo(404);
-            assertThat(receiver.get("/audit").body().path("items")).hasSize(1);
+            assertThat(receiver.get("/audit").items()).hasSize(1);
 
             removeAfter(29);
-            assertThat(receiver.get("/audit").body().path("items")).isEmpty();
+            assertThat(receiver.get("/audit").items()).isEmpty();
             assertThat(receiver.get(receipt).status()).isEqualTo(200);
 
             removeAfter(31);

@@ -63,8 +63,8 @@ class QueryIntegrationTests {
             String query = "/receipts?limit=3&consumer=" + FIRST + "&subject=" + subject;
             JsonNode page = receiver.get(query).body();
             while (true) {
-                assertThat(page.path("items")).hasSizeLessThanOrEqualTo(3);
-                listed.addAll(texts(page.path("items"), "/event/id"));
+                assertThat(page.required("items")).hasSizeLessThanOrEqualTo(3);
+                listed.addAll(texts(page.required("items"), "/event/id"));
                 if (page.path("next").isMissingNode()) {
                     break;
                 }
@@ -81,10 +81,10 @@ class QueryIntegrationTests {
             receiver.binary(ReceiverClient.newId(), ReceiverClient.data(99, "paid"));
 
             JsonNode single =
-                    receiver.get("/types?type=" + ReceiverClient.TYPE).body().at("/items/0");
+                    receiver.get("/types?type=" + ReceiverClient.TYPE).items().at("/0");
 
             assertThat(single.findValues("rejected")).anyMatch(count -> count.longValue() > 0);
-            assertThat(receiver.get("/types").body().path("items")).contains(single);
+            assertThat(receiver.get("/types").items()).contains(single);
         }
 
         @Test
@@ -94,7 +94,7 @@ class QueryIntegrationTests {
             receiver.binary(id, ReceiverClient.data(3, value));
             receiver.binary(ReceiverClient.newId(), ReceiverClient.data(3, value + "-other"));
 
-            assertThat(texts(receiver.get("/rejections?q=" + value).body().path("items"), "/event/id"))
+            assertThat(texts(receiver.get("/rejections?q=" + value).items(), "/event/id"))
                     .containsOnly(id);
         }
 
@@ -112,7 +112,7 @@ class QueryIntegrationTests {
             List<String> listed = new ArrayList<>();
             JsonNode page = receiver.get(query).body();
             while (true) {
-                listed.addAll(texts(page.path("items"), "/href"));
+                listed.addAll(texts(page.required("items"), "/href"));
                 if (page.path("next").isMissingNode()) {
                     break;
                 }
@@ -446,7 +446,7 @@ class QueryIntegrationTests {
         private JsonNode items(String path) {
             Response response = receiver.get(path);
             assertThat(response.status()).as(path).isEqualTo(200);
-            return response.body().path("items");
+            return response.items();
         }
 
         private static List<String> texts(JsonNode items, String pointer) {

@@ -309,7 +309,7 @@ class UnhandledTypesIntegrationTests {
         }
 
         private static List<String> titlesOf(JsonNode page) {
-            return page.path("items")
+            return page.required("items")
                     .valueStream()
                     .map(item -> item.path("title").asString())
                     .toList();

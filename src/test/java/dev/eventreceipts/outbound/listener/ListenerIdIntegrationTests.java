@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.listener;
 
+import static dev.eventreceipts.fixtures.AwaitDefaults.BEFORE_LEASE_EXPIRES;
 import static dev.eventreceipts.outbound.listener.StripeEvents.BASIL;
 import static dev.eventreceipts.outbound.listener.StripeEvents.subscription;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -190,6 +191,6 @@ class ListenerIdIntegrationTests {
     }
 
     private static void eventually(Callable<Boolean> condition) {
-        await().until(condition);
+        await().atMost(BEFORE_LEASE_EXPIRES).until(condition);
     }
 }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.listener;
 
+import static dev.eventreceipts.fixtures.AwaitDefaults.PROMPTLY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
@@ -323,7 +324,7 @@ class ListenerIntegrationTests {
 
         assertThat(send(invoicePaid(id, "flaky", "1", true))).isRetryingIn("book", IOException.class);
 
-        await().until(() -> outcomeOf(id, "book").equals("delivered"));
+        await().atMost(PROMPTLY).until(() -> outcomeOf(id, "book").equals("delivered"));
         assertThat(effects(id, "book")).containsExactly("1");
     }
 
@@ -335,7 +336,7 @@ class ListenerIntegrationTests {
         String data = "{\"schemaVersion\":1,\"orderId\":\"%s\"}".formatted(id);
 
         headers.put("ce-type", "invoice.paid");
-        ReceiverClient.Response rejected = producer.post("/events", headers, data);
+        ReceiverClient.Response rejected = producer.post("/events", headers, ReceiverClient.data(2, "paid"));
         assertThat(rejected.reason()).isEqualTo("type-not-in-contract");
         assertThat(rejected.at("/detail")).endsWith("subscribes to this event type, but not from this producer.");
         assertThat(operator.get("/incidents").text()).contains(" subscribes to invoice.paid, but not from shop");

@@ -515,11 +515,8 @@ class OtherSystemsIntegrationTests {
             List<Integer> beforeResume = readEffects(one);
             IntStream.range(160, 200).forEach(i -> sendStep(one, 2, i));
             try (RunningReceiver two = deploy(database, SecondRelease.class)) {
-                eventually(() -> two.client()
-                        .get("/rejections?resolution=open")
-                        .body()
-                        .path("items")
-                        .isEmpty());
+                eventually(() ->
+                        two.client().get("/rejections?resolution=open").items().isEmpty());
                 assertThat(readEffects(one)).isEqualTo(beforeResume);
 
                 post(two.client(), "/consumers/steps/resume");
@@ -597,8 +594,7 @@ class OtherSystemsIntegrationTests {
 
     private static List<String> incidentsOf(String subject) {
         return client.get("/incidents")
-                .body()
-                .path("items")
+                .items()
                 .valueStream()
                 .filter(each -> each.path("subject").asString().equals(subject))
                 .map(each -> each.path("kind").asString() + " "

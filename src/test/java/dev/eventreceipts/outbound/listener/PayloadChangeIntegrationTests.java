@@ -29,7 +29,10 @@ import org.htmlunit.html.DomNode;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -40,6 +43,7 @@ import tools.jackson.databind.JsonNode;
 
 /** What happens when Stripe changes a payload: in the log, by a deployment, and in the console. */
 @ExtendWith(OutputCaptureExtension.class)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PayloadChangeIntegrationTests {
 
     private static final String UPDATED = "customer.subscription.updated";
@@ -191,10 +195,8 @@ class PayloadChangeIntegrationTests {
         awaitWarning(log, "evt_sub_other");
         assertThat(log).doesNotContain("evt_sub_second", "cus_secret");
 
-        for (JsonNode rejection : shared.operator()
-                .get("/rejections?schemaVersion=" + version)
-                .body()
-                .path("items")) {
+        for (JsonNode rejection :
+                shared.operator().get("/rejections?schemaVersion=" + version).items()) {
             post(shared, "/rejections/" + rejection.path("id").asString() + "/dismiss", "{\"reason\":\"a test\"}");
         }
         assertThat(shared.operator().get("/incidents").text()).doesNotContain(version);
@@ -226,6 +228,7 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE) // uses up the log's lines of this minute
     void floodOfIncidentsIsNotLoggedWhole(CapturedOutput log) throws GeneralSecurityException {
         for (int version = 0; version < 50; version++) {
             shared.send(subscription("customer.subscription.paused", "sub_flood" + version, "v" + version));
@@ -319,8 +322,7 @@ class PayloadChangeIntegrationTests {
 
             try (Deployment next = new Deployment(database, Wider.class)) {
                 next.bean(DeploymentReplay.class).run();
-                assertThat(next.operator().get("/receipts").body().required("items"))
-                        .isEmpty();
+                assertThat(next.operator().get("/receipts").items()).isEmpty();
 
                 post(next, "/replays", "{\"events\": {\"consumer\": \"greet\"}}");
                 eventually(() -> rows(next).contains("greet sub_both active"));
@@ -389,8 +391,7 @@ class PayloadChangeIntegrationTests {
                     Deployment other = new Deployment(database, After.class)) {
                 eventually(() -> next.operator()
                         .get("/rejections?resolution=open")
-                        .body()
-                        .path("items")
+                        .items()
                         .isEmpty());
                 assertThat(old.send(subscription(UPDATED, "sub_late", BASIL)).state())
                         .isEqualTo("effect-recorded");

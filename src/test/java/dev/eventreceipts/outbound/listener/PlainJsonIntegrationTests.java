@@ -248,11 +248,6 @@ class PlainJsonIntegrationTests {
     }
 
     private static List<JsonNode> list(String path) {
-        return release.operator()
-                .get(path)
-                .body()
-                .required("items")
-                .valueStream()
-                .toList();
+        return release.operator().get(path).items().valueStream().toList();
     }
 }

@@ -58,8 +58,7 @@ class ReadinessIntegrationTests {
 
             assertThat(readRevisions(old)).isEqualTo(revisions);
             assertThat(readEffects(old)).singleElement().asString().contains("sub_meanwhile");
-            assertThat(old.operator().get("/audit?operator=deployment").body().path("items"))
-                    .isEmpty();
+            assertThat(old.operator().get("/audit?operator=deployment").items()).isEmpty();
             assertThat(old.operator().get("/rejections?resolution=open").body().findValuesAsString("subject"))
                     .containsExactlyInAnyOrder("sub_basil", "sub_trial");
         }

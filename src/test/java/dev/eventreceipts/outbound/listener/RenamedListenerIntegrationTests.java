@@ -73,6 +73,8 @@ class RenamedListenerIntegrationTests {
 
     private static String previewWarning(Deployment deployment, String consumer) {
         String request = "{\"events\": {\"consumer\": \"%s\"}}".formatted(consumer);
-        return deployment.operator().postJson("/replays/preview", request).at("/warning");
+        var preview = deployment.operator().postJson("/replays/preview", request);
+        assertThat(preview.status()).isEqualTo(200);
+        return preview.find("/warning").orElse("");
     }
 }

@@ -334,7 +334,7 @@ class SchemaEvolutionIntegrationTests {
     private static List<JsonNode> list(Deployment instance, String path) {
         Response response = instance.operator().get(path);
         assertThat(response.status()).as(response.text()).isEqualTo(200);
-        return response.body().required("items").valueStream().toList();
+        return response.items().valueStream().toList();
     }
 
     /** The section about the listener's methods on the consumer's page of the console. */

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import static dev.eventreceipts.fixtures.AwaitDefaults.BEFORE_LEASE_EXPIRES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -231,7 +232,8 @@ abstract class AbstractOutboxIntegrationTests {
     }
 
     Response awaitOutcome(String message, String outcome) {
-        return await().until(
+        return await().atMost(BEFORE_LEASE_EXPIRES)
+                .until(
                         () -> receiver.get("/messages/" + message),
                         response -> response.at("/outcome").equals(outcome));
     }

@@ -192,7 +192,7 @@ class DecisionIntegrationTests {
                     target);
             String filter = "?outcome=failed&target=%s&consumer=%s".formatted(target, first.at("/items/0/consumer"));
             Response page = receiver.get("/messages" + filter);
-            while (page.body().path("items").isEmpty()) {
+            while (page.items().isEmpty()) {
                 assertThat(page.at("/next")).isNotEmpty();
                 page = receiver.get("/messages" + filter + "&cursor=" + page.at("/next"));
             }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import static dev.eventreceipts.fixtures.AwaitDefaults.BEFORE_LEASE_EXPIRES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -291,7 +292,8 @@ class OrderIntegrationTests {
         private void awaitState(String name, String state) {
             UUID id = UUID.fromString(messages.get(key + name).substring("/messages/".length()));
             String select = "select state from event_receipts_outbox where receipt = ?";
-            await().untilAsserted(
+            await().atMost(BEFORE_LEASE_EXPIRES)
+                    .untilAsserted(
                             () -> assertThat(running.bean(JdbcTemplate.class).queryForList(select, String.class, id))
                                     .containsExactly(state));
         }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import static dev.eventreceipts.fixtures.AwaitDefaults.PROMPTLY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -169,7 +170,7 @@ class OutboxConsoleIntegrationTests {
 
             submit(incident, "Retry all");
 
-            await().until(() -> count("serial", "state = 'confirmed'") == 5);
+            await().atMost(PROMPTLY).until(() -> count("serial", "state = 'confirmed'") == 5);
             assertThat(open("/console/consumer?id=serial@1").asNormalizedText())
                     .doesNotContain("retrying", "Retry", "do not reach");
         }

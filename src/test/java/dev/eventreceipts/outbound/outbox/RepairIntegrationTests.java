@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import static dev.eventreceipts.fixtures.AwaitDefaults.PROMPTLY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -251,10 +252,10 @@ class RepairIntegrationTests {
         }
 
         private JsonNode findIncident(String consumer) {
-            return await().until(
+            return await().atMost(PROMPTLY)
+                    .until(
                             () -> receiver.get("/incidents")
-                                    .body()
-                                    .path("items")
+                                    .items()
                                     .valueStream()
                                     .filter(each -> each.path("kind").asString().equals("events-failing"))
                                     .filter(each ->

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import static dev.eventreceipts.fixtures.AwaitDefaults.PROMPTLY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -356,10 +357,10 @@ class SendingIntegrationTests {
         void eventsThatFailDoNotBlockOthers(String target, String subject, boolean opensBreaker) {
             removeMessages(target);
             deliverMany(5, target, subject);
-            await().until(() -> count(target, "result is not null") == 5);
+            await().atMost(PROMPTLY).until(() -> count(target, "result is not null") == 5);
             assertThat(reports.find(target).circuitBreakerOpen()).isEqualTo(opensBreaker);
             deliverMany(5, target, "200");
-            await().until(() -> count(target, "state = 'confirmed'") == 5);
+            await().atMost(PROMPTLY).until(() -> count(target, "state = 'confirmed'") == 5);
             removeMessages(target);
         }
 

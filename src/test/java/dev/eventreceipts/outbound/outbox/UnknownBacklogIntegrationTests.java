@@ -72,13 +72,12 @@ class UnknownBacklogIntegrationTests {
     }
 
     @TestFactory
-    @Order(1)
     Stream<DynamicTest> statementsAreBoundedWhileTheStatisticsKnowNoBacklog() {
         return Stream.concat(queries(), updates());
     }
 
     @TestFactory
-    @Order(2)
+    @Order(Integer.MAX_VALUE) // changes the statistics
     Stream<DynamicTest> statementsAreBoundedWhileTheBacklogIsAnalyzedButNotVacuumed() {
         jdbc.sql("analyze event_receipts_outbox").update();
         return Stream.concat(queries(), updates());

@@ -64,7 +64,7 @@ class AuditLogIntegrationTests {
             assertThat(items("?target=/rejections/1")).hasSize(2);
             assertThat(items("?to=" + before)).isEmpty();
             assertThat(items("?from=" + before)).hasSize(3);
-            JsonNode page = get("?limit=2");
+            JsonNode page = get("?limit=2").body();
             assertThat(items("?limit=2&cursor=" + page.path("next").stringValue()))
                     .singleElement()
                     .isEqualTo(all.get(2));
@@ -87,11 +87,11 @@ class AuditLogIntegrationTests {
         }
 
         private JsonNode items(String query) {
-            return get(query).path("items");
+            return get(query).items();
         }
 
-        private JsonNode get(String query) {
-            return new ReceiverClient(port).get("/audit" + query).body();
+        private ReceiverClient.Response get(String query) {
+            return new ReceiverClient(port).get("/audit" + query);
         }
     }
 }

@@ -1,6 +1,5 @@
 package dev.eventreceipts.support.security;
 
-import static dev.eventreceipts.support.security.Browser.basic;
 import static dev.eventreceipts.support.security.Browser.click;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -173,7 +172,7 @@ class ApplicationLoginIntegrationTests {
                 .startsWith("default-src 'self'");
         assertThat(click(page, "Replay").getWebResponse().getStatusCode()).isEqualTo(200);
 
-        assertThat(receiver.as(basic("bob")).get("/audit").at("/items/0/operator"))
+        assertThat(receiver.asOperator("bob").get("/audit").at("/items/0/operator"))
                 .isEqualTo("alice");
         assertThat(browser.status(console.replace("/console", "/receipts"))).isEqualTo(200);
     }
@@ -195,7 +194,7 @@ class ApplicationLoginIntegrationTests {
         assertThat(page.getWebResponse().getStatusCode()).isEqualTo(403);
         ReceiverClient stranger = receiver.withoutValidation(); // The application's own security answers.
         assertThat(stranger.get("/receipts").status()).isEqualTo(302);
-        assertThat(stranger.as(basic("nobody")).get("/receipts").status()).isEqualTo(401);
+        assertThat(stranger.asOperator("nobody").get("/receipts").status()).isEqualTo(401);
     }
 
     @Test

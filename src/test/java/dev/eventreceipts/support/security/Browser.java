@@ -2,8 +2,6 @@ package dev.eventreceipts.support.security;
 
 import dev.eventreceipts.fixtures.Browsers;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import org.htmlunit.Page;
 import org.htmlunit.WebClient;
 import org.htmlunit.html.HtmlElement;
@@ -18,13 +16,6 @@ final class Browser implements AutoCloseable {
     Browser() {
         client.getOptions().setThrowExceptionOnFailingStatusCode(false);
         client.getOptions().setPrintContentOnFailingStatusCode(false);
-    }
-
-    /** The {@code Authorization} header of a user whose password is made of the name. */
-    static String basic(String name) {
-        return "Basic "
-                + Base64.getEncoder()
-                        .encodeToString((name + ":" + name + "-password").getBytes(StandardCharsets.UTF_8));
     }
 
     HtmlPage open(String url) throws IOException {

@@ -1,6 +1,5 @@
 package dev.eventreceipts.support.security;
 
-import static dev.eventreceipts.support.security.Browser.basic;
 import static dev.eventreceipts.support.security.Browser.click;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -284,7 +283,8 @@ class LoginIntegrationTests {
 
     @Test
     void roleMetricsReadsMetricsAndHealthAlone() {
-        for (String credentials : List.of(basic("eve"), provider.bearer("prometheus", "monitoring"))) {
+        for (String credentials :
+                List.of(ReceiverClient.basic("eve", "eve-password"), provider.bearer("prometheus", "monitoring"))) {
             ReceiverClient monitor = stranger.as(credentials);
             assertThat(List.of("/actuator/prometheus", "/actuator/metrics/jvm.threads.live", "/actuator/health"))
                     .allMatch(path -> monitor.get(path).status() == 200);
@@ -292,7 +292,7 @@ class LoginIntegrationTests {
                     .allMatch(path -> monitor.get(path).status() == 403);
             assertThat(monitor.postJson("/contracts/check", "id: x").status()).isEqualTo(403);
         }
-        assertThat(stranger.as(basic("bob")).get("/actuator/prometheus").status())
+        assertThat(stranger.asOperator("bob").get("/actuator/prometheus").status())
                 .isEqualTo(200);
     }
 
@@ -312,16 +312,16 @@ class LoginIntegrationTests {
             ReceiverClient management = new ReceiverClient(port);
             await().until(() -> management.get("/actuator/health/readiness").status() == 200);
             assertThat(management.get("/actuator/prometheus").status()).isEqualTo(401);
-            assertThat(management.as(basic("eve")).get("/actuator/prometheus").text())
+            assertThat(management.asOperator("eve").get("/actuator/prometheus").text())
                     .contains("event_receipts_");
             assertThat(management
-                            .as(basic("ada"))
+                            .asOperator("ada")
                             .withoutValidation()
                             .get("/receipts")
                             .status())
                     .isEqualTo(404);
             assertThat(running.client()
-                            .as(basic("eve"))
+                            .asOperator("eve")
                             .get("/actuator/prometheus")
                             .status())
                     .isEqualTo(404);
@@ -335,7 +335,7 @@ class LoginIntegrationTests {
             for (String path : List.of("/receipts", "/console/login", "/actuator/prometheus")) {
                 try (RawHttp client = new RawHttp(first.port())) {
                     client.send("GET /webhooks/%s%s HTTP/1.0\r\nHost: a\r\nAuthorization: %s\r\n\r\n"
-                            .formatted(up, path, basic("ada")));
+                            .formatted(up, path, ReceiverClient.basic("ada", "ada-password")));
                     assertThat(RawHttp.status(client.response())).as(up + path).isBetween(400, 404);
                 }
             }
@@ -346,7 +346,7 @@ class LoginIntegrationTests {
     void scriptsAndStrangersLeaveNoSessions() {
         database.execute("delete from event_receipts_session");
 
-        stranger.as(basic("ada")).get("/receipts");
+        stranger.asOperator("ada").get("/receipts");
         stranger.as(provider.bearer("ci", "on-call")).get("/receipts");
         List.of("/receipts", "/console", "/console/login", "/console/login/oidc", "/console/login/oidc/callback?code=1")
                 .forEach(stranger::get);
@@ -461,7 +461,7 @@ class LoginIntegrationTests {
         assertThat(browser.status(console + "/events?type=b&consumer=&export=csv"))
                 .isEqualTo(200);
 
-        assertThat(sam.get("/audit?action=export").body().path("items"))
+        assertThat(sam.get("/audit?action=export").items())
                 .map(entry -> String.join(
                         " ",
                         entry.path("operator").asString(),

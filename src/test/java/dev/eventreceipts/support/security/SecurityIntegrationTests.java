@@ -16,9 +16,7 @@ import dev.eventreceipts.fixtures.Together;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,11 +58,6 @@ class SecurityIntegrationTests {
                 {"specversion":"1.0","id":"%s","source":"%s","type":"%s","subject":"order-104","data":%s}""".formatted(id, source, ReceiverClient.TYPE, ReceiverClient.data(1, "paid"));
     }
 
-    private static String basic(String operator, String password) {
-        return "Basic "
-                + Base64.getEncoder().encodeToString((operator + ":" + password).getBytes(StandardCharsets.UTF_8));
-    }
-
     private static Response post(ReceiverClient receiver, String path, String body, String... headers) {
         Map<String, String> all = new HashMap<>(Map.of("Content-Type", "application/json"));
         for (int i = 0; i < headers.length; i += 2) {
@@ -91,8 +84,8 @@ class SecurityIntegrationTests {
                     "--server.request.header.forwarded.strategy=web-server",
                     "--event-receipts.producers.github.secrets=made-up-secret");
             stranger = running.client();
-            ada = stranger.as(basic("ada", "ada-password"));
-            bob = stranger.as(basic("bob", "bob-password"));
+            ada = stranger.asOperator("ada");
+            bob = stranger.asOperator("bob");
         }
 
         @AfterAll
@@ -124,8 +117,8 @@ class SecurityIntegrationTests {
         }
 
         private static void assertNothingIsStored(String id) {
-            assertThat(ada.get("/receipts?id=" + id).body().path("items")).isEmpty();
-            assertThat(ada.get("/rejections?id=" + id).body().path("items")).isEmpty();
+            assertThat(ada.get("/receipts?id=" + id).items()).isEmpty();
+            assertThat(ada.get("/rejections?id=" + id).items()).isEmpty();
         }
 
         // producers
@@ -273,7 +266,7 @@ class SecurityIntegrationTests {
             "/webho%6Fks/github, 400"
         })
         void producersPathsDoNotRevealWhetherAPasswordIsCorrect(String path, int status) {
-            assertThat(List.of(ada, stranger, stranger.as(basic("ada", "guess"))))
+            assertThat(List.of(ada, stranger, stranger.asOperator("ada", "guess")))
                     .map(client -> client.withoutValidation().get(path).status())
                     .containsOnly(status);
         }
@@ -398,7 +391,7 @@ class SecurityIntegrationTests {
         private static Response getAsEve(String address, String password) {
             return stranger.send(stranger.request("/receipts")
                     .header("X-Forwarded-For", address)
-                    .header("Authorization", basic("eve", password))
+                    .header("Authorization", ReceiverClient.basic("eve", password))
                     .build());
         }
 
@@ -429,7 +422,7 @@ class SecurityIntegrationTests {
                 for (int i = 0; i < 9; i++) {
                     login = (HtmlPage) login(login, "guess-" + i);
                 }
-                ReceiverClient nobody = stranger.as(basic("nobody", "guess"));
+                ReceiverClient nobody = stranger.asOperator("nobody", "guess");
                 assertThat(post(nobody, "/replays/preview", PREVIEW, "X-Forwarded-For", "192.0.2.3")
                                 .status())
                         .isEqualTo(401);

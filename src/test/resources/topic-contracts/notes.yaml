@@ -1,0 +1,3 @@
+id: notes@1
+types: [note]
+deliver-to: notes
