@@ -30,6 +30,9 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
+      - name: Allow Chromium's sandbox, which Ubuntu 24.04 forbids by default
+        if: matrix.name == 'browser'
+        run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: ./mvnw -B -ntp ${{ matrix.arguments }}
       - name: Keep the logs of the tests
         if: failure()
