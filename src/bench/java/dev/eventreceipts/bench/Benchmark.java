@@ -26,7 +26,11 @@ final class Benchmark {
     private static final int EVENTS_FOR_LATENCY = 50 * Integer.getInteger("bench.seconds", 5);
     private static final int ROUNDS = Integer.getInteger("bench.rounds", 3);
 
-    private static final String JVM_FLAGS = System.getProperty("bench.flags", "-XX:+UseParallelGC -Xms256m -Xmx256m");
+    /** These choose no garbage collector, so the results show what an application gets by default. */
+    private static final String JVM_FLAGS = System.getProperty("bench.flags", "-Xms256m -Xmx256m");
+
+    /** A contender whose name has this prefix runs with the parallel garbage collector. */
+    private static final String PARALLEL = "parallel_";
 
     /**
      * The directory {@code target} of an earlier run in another checkout, to compare two versions of the library; empty
@@ -104,8 +108,11 @@ final class Benchmark {
             addPgBoss(pgBoss, variant);
         }
         addJava(Databases.build("handwritten"), "handwritten", "stripe", "/webhooks/stripe");
-        Databases.build("listener");
+        Path listener = Databases.build("listener");
         addLibrary(Path.of("target"), "");
+        for (String profile : List.of("listener", "batches")) {
+            addJava(listener, PARALLEL + profile, profile, LIBRARY_PATH);
+        }
         if (!BASELINE.isEmpty()) {
             addLibrary(Path.of(BASELINE), "old_");
         }
@@ -156,7 +163,7 @@ final class Benchmark {
         createDatabase(database);
         Map<String, String> settings = Map.of(
                 "JAVA_TOOL_OPTIONS",
-                JVM_FLAGS,
+                database.startsWith(PARALLEL) ? JVM_FLAGS + " -XX:+UseParallelGC" : JVM_FLAGS,
                 "SPRING_PROFILES_ACTIVE",
                 profile,
                 "WEBHOOK_SECRET",
