@@ -115,7 +115,10 @@ public @interface WebhookListener {
      * accepted. The URI is only compared, and never fetched. Startup fails if {@link #versions} has several entries or
      * a pattern.
      *
-     * @return an absolute URI; empty to accept any {@code dataschema}
+     * <p>Once any method for a type declares a {@code dataschema}, an event that names no version and has an undeclared
+     * one is rejected. The method for version 1 must then declare its URI too, if its events have one.
+     *
+     * @return an absolute URI; empty to declare none
      */
     String dataschema() default "";
 
@@ -124,6 +127,10 @@ public @interface WebhookListener {
      * compares the value at a JSON Pointer in the body, or an attribute, with a string. If any condition is not met,
      * the event is recorded as filtered and the method is not called. An event whose version the listener does not
      * accept is rejected before any condition is tested.
+     *
+     * <p>If the pointer is one of the places of a top-level component of the method's record, the condition sees that
+     * component's JSON value, wherever it was found. The event is rejected if that component is required and absent, or
+     * has another JSON type. No other value is protected: if the producer renames it, it counts as absent.
      *
      * @return the conditions; empty to filter nothing
      */

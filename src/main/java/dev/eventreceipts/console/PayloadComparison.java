@@ -106,8 +106,7 @@ class PayloadComparison {
 
     private static JsonPointer locate(Field field, ConsumerContract contract, ValidEvent event) {
         return Optional.ofNullable(contract.findVersion(event))
-                .flatMap(version -> version.adapter(field.name()))
-                .map(AcceptedVersion.Adapter::pointer)
+                .map(version -> version.placeOf(field, event.json()))
                 .orElseGet(() -> field.placeIn(event.json()));
     }
 }

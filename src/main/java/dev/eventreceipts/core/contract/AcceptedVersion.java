@@ -61,7 +61,8 @@ public record AcceptedVersion(
      *
      * @param field the name of a field that the consumer reads
      * @param pointer the field's location in the data of this version; absent if it has not moved
-     * @param values what each value of this version means; all others are rejected. Empty if values are not mapped
+     * @param values what each value of this version means; all others are rejected, except a null that the field
+     *     allows. Empty if values are not mapped
      * @param multiply the number that converts the unit of this version to that of the field, such as 100 from euros to
      *     cents; absent if the unit is the same
      */
@@ -75,9 +76,6 @@ public record AcceptedVersion(
 
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Mapping> values,
             @Nullable JsonNode multiply) {
-
-        /** The most digits on either side of the decimal point. Writing out 1e999999999 would exhaust the memory. */
-        private static final int MAX_DIGITS = 400;
 
         /** A value of this version, and the value of the field that it means. */
         @Schema(name = "ValueMapping")
@@ -96,7 +94,7 @@ public record AcceptedVersion(
                     pointer != null || !values.isEmpty() || multiply != null, "", "needs pointer, values or multiply");
             if (multiply != null) {
                 ContractChecks.require(
-                        isOrdinaryNumber(multiply) && multiply.decimalValue().signum() != 0,
+                        JsonValues.isOrdinaryNumber(multiply) && multiply.decimalValue().signum() != 0,
                         "/multiply",
                         "must be a number other than 0, without quotes, such as 100 or 0.01");
                 ContractChecks.require(
@@ -110,20 +108,12 @@ public record AcceptedVersion(
          */
         @Nullable
         JsonNode productOf(JsonNode value) {
-            if (multiply == null || !isOrdinaryNumber(value)) {
+            if (multiply == null || !JsonValues.isOrdinaryNumber(value)) {
                 return null;
             }
             BigDecimal product =
                     value.decimalValue().multiply(multiply.decimalValue()).stripTrailingZeros();
             return product.scale() > 0 ? DecimalNode.valueOf(product) : BigIntegerNode.valueOf(product.toBigInteger());
-        }
-
-        private static boolean isOrdinaryNumber(JsonNode value) {
-            if (!value.isNumber()) {
-                return false;
-            }
-            BigDecimal number = value.decimalValue();
-            return number.scale() <= MAX_DIGITS && number.precision() - (long) number.scale() <= MAX_DIGITS;
         }
 
         /** The mapped value; null if there is no mapping for this value. */
@@ -282,6 +272,11 @@ public record AcceptedVersion(
                 : adapt.stream()
                         .filter(adapter -> adapter.field().equals(field))
                         .findFirst();
+    }
+
+    /** A field's location in data of this version, whose adapter may have moved it. */
+    public JsonPointer placeOf(Field field, JsonNode data) {
+        return adapter(field.name()).map(Adapter::pointer).orElseGet(() -> field.placeIn(data));
     }
 
     /** The version as error messages show it, such as {@code 2 (2026-05-01)}. */

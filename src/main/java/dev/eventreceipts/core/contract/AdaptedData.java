@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.contract;
 
+import java.util.ArrayList;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import java.util.Comparator;
 import java.util.List;
@@ -64,15 +65,18 @@ public final class AdaptedData {
         List<String> defaults =
                 notes.path("defaults").valueStream().map(JsonNode::asString).toList();
         JsonNode pointers = notes.path(WRITTEN_TO);
-        List<String> outerFirst = pointers.propertyNames().stream()
-                .sorted(Comparator.comparingInt(
-                        field -> pointers.get(field).asString().length()))
-                .toList();
+        List<String> unwritten = new ArrayList<>(pointers.propertyNames());
+        unwritten.sort(Comparator.comparingInt(
+                field -> pointers.get(field).asString().length())); // A parent precedes its members.
         JsonNode data = event.json().deepCopy();
-        for (String field : outerFirst) {
-            JsonPointer pointer = JsonPointer.compile(pointers.get(field).asString());
-            if (!defaults.contains(field) || canInsertDefault(data, pointer)) {
-                data = put(data, pointer, values.get(field));
+        // The second pass is for a default such as /sum/unit, which fits only once /sum/value has made /sum an object.
+        for (int pass = 0; pass < 2; pass++) {
+            for (String field : List.copyOf(unwritten)) {
+                JsonPointer pointer = JsonPointer.compile(pointers.get(field).asString());
+                if (!defaults.contains(field) || canInsertDefault(data, pointer)) {
+                    data = put(data, pointer, values.get(field));
+                    unwritten.remove(field);
+                }
             }
         }
         return data.equals(event.json()) ? event : event.withData(JSON.writeValueAsBytes(data), data);

@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.contract;
 
+import java.math.BigDecimal;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
@@ -23,6 +24,8 @@ public record Condition(String place, boolean isNegated, String pattern) {
     private static final Pattern SYNTAX =
             Pattern.compile("(?<place>/[^=]*?|[a-z0-9]+)\\s*(?<not>!?)=(?!=)\\s*(?<pattern>.*)");
 
+    private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?([eE][+-]?\\d{1,9})?");
+
     /** @throws InvalidContractException if the text is not a condition */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static Condition parse(String text) {
@@ -38,24 +41,36 @@ public record Condition(String place, boolean isNegated, String pattern) {
         return place.startsWith("/");
     }
 
-    /** Why this condition cannot be tested, as in {@link DataForm#findUnmetNeed}; null if it can. */
-    @Nullable
-    String findUnmetNeed(ValidEvent event, JsonNode data) {
-        return readsData() ? DataForm.findUnmetNeed(event, data, JsonPointer.compile(place)) : null;
+    /** Whether this condition only asks if there is a value, as {@code /coupon=*} and {@code /coupon!=*} do. */
+    boolean testsPresence() {
+        return pattern.equals("*");
     }
 
-    /** @param data the event's data as JSON */
-    boolean holds(ValidEvent event, JsonNode data) {
-        return PatternMatchUtils.simpleMatch(pattern, findValue(event, data)) != isNegated;
+    /** Tests the value of an attribute, which is null if the event lacks the attribute. */
+    boolean holdsFor(@Nullable String value) {
+        return PatternMatchUtils.simpleMatch(pattern, value) != isNegated;
     }
 
-    /** The value as a string; null if it is absent, null, an object or a list. */
-    private @Nullable String findValue(ValidEvent event, JsonNode data) {
-        if (readsData()) {
-            JsonNode value = data.at(place);
-            return value.isString() || value.isNumber() || value.isBoolean() ? value.asString() : null;
+    /** Tests a value of the data. Null counts as absent. An object or a list is present, but equals no string. */
+    boolean holdsFor(JsonNode value) {
+        if (value.isContainer()) {
+            return testsPresence() != isNegated;
         }
-        return event.attribute(place);
+        if (value.isNumber()) {
+            return matches(value) != isNegated;
+        }
+        return holdsFor(value.isString() || value.isBoolean() ? value.asString() : null);
+    }
+
+    /** Compares a number by its value, so that 1.50 from one version equals 1.5 from the adapter of another. */
+    private boolean matches(JsonNode number) {
+        if (NUMBER.matcher(pattern).matches()) {
+            return new BigDecimal(pattern).compareTo(number.decimalValue()) == 0;
+        }
+        String text = JsonValues.isOrdinaryNumber(number)
+                ? number.decimalValue().stripTrailingZeros().toPlainString()
+                : number.asString();
+        return PatternMatchUtils.simpleMatch(pattern, text);
     }
 
     @JsonValue

@@ -161,19 +161,11 @@ public record ConsumerContract(
 
     /**
      * Whether an event has a {@code dataschema} that this consumer does not check, and counts as version 1 only because
-     * it names no version. The consumer would not notice if the producer announced a change with a new
-     * {@code dataschema}.
+     * it names no version. The consumer rejects such an event if it declares a {@code dataschema} for another version
+     * of the type. Otherwise, it would not notice if the producer announced a change with a new {@code dataschema}.
      */
     public boolean overlooksDataschema(ValidEvent event) {
-        if (event.dataschema() == null || event.schemaVersion() != null) {
-            return false;
-        }
-        VersionMatch match = matchVersion(event);
-        AcceptedVersion accepted = match.accepted();
-        return accepted != null
-                && accepted.dataschema() == null
-                && !accepted.isPattern()
-                && match.version().equals(ValidEvent.FIRST_VERSION);
+        return matchVersion(event).overlooksDataschema(event);
     }
 
     /**

@@ -1,5 +1,7 @@
 package dev.eventreceipts.core.contract;
 
+import dev.eventreceipts.core.contract.ContractPart.FieldReference;
+import tools.jackson.core.JsonPointer;
 import dev.eventreceipts.core.cloudevent.AvroData;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
@@ -57,6 +59,9 @@ final class ContractEvaluator {
             // The event counts as version 1, but its dataschema shows that it has another, unknown version.
             return reject(accepted.dataschemaMismatch(contract.id()));
         }
+        if (match.overlooksDataschema(event) && versions.stream().anyMatch(each -> each.dataschema() != null)) {
+            return rejectUndeclaredDataschema();
+        }
         if (lacksAvroSchema(accepted)) {
             String detail = "%s has no Avro schema for version %s.".formatted(contract.id(), accepted.label());
             return reject(Reason.SCHEMA_VERSION_NOT_ACCEPTED, detail);
@@ -73,7 +78,7 @@ final class ContractEvaluator {
         if (incompatibility != null) {
             return reject(incompatibility);
         }
-        return new ProjectionBuilder(contract, part, accepted, numberOf(accepted), data).build(event);
+        return newProjection(accepted, data).build(event);
     }
 
     @Nullable
@@ -89,24 +94,65 @@ final class ContractEvaluator {
     /**
      * Filters the event if it fails a condition, and otherwise rejects it if a condition cannot read its data.
      *
-     * @return null if the event meets all conditions
+     * @return null if neither applies. A condition on a field that violates the contract is not tested, because that
+     *     field rejects the event afterwards
      */
     private @Nullable Verdict testConditions(List<Condition> conditions, AcceptedVersion accepted, JsonNode data) {
         Verdict unreadable = null;
         for (Condition condition : conditions) {
-            String need = condition.findUnmetNeed(event, data);
-            if (need == null && !condition.holds(event, data)) {
+            Violation violation = findUnmetNeed(condition, accepted, data);
+            if (violation == null && fails(condition, accepted, data)) {
                 return accepted.contradicts(event.dataschema())
                         ? reject(accepted.dataschemaMismatch(contract.id()))
                         : filter(accepted, condition);
             }
-            if (need != null && unreadable == null) {
-                String detail = "%s has the condition %s, which %s.".formatted(contract.id(), condition, need);
-                unreadable = reject(new Violation(
-                        Reason.MISSING_DATA_FIELD, condition.place().substring(1), detail));
+            if (violation != null && unreadable == null) {
+                unreadable = reject(violation);
             }
         }
         return unreadable;
+    }
+
+    /** Checks that the data has a form in which the condition can look for its value; null if it has. */
+    private @Nullable Violation findUnmetNeed(Condition condition, AcceptedVersion accepted, JsonNode data) {
+        if (!condition.readsData()) {
+            return null;
+        }
+        FieldReference read = part.findField(condition.place());
+        JsonPointer pointer = read == null
+                ? JsonPointer.compile(condition.place())
+                : accepted.placeOf(read.field(), data).append(read.member());
+        String need = DataForm.findUnmetNeed(event, data, pointer);
+        if (need == null) {
+            return null;
+        }
+        String detail = "%s has the condition %s, which %s.".formatted(contract.id(), condition, need);
+        return new Violation(Reason.MISSING_DATA_FIELD, condition.place().substring(1), detail);
+    }
+
+    /** Tests a condition. If it refers to a field that the consumer reads, it sees the same value as the consumer. */
+    private boolean fails(Condition condition, AcceptedVersion accepted, JsonNode data) {
+        if (!condition.readsData()) {
+            return !condition.holdsFor(event.attribute(condition.place()));
+        }
+        FieldReference read = part.findField(condition.place());
+        if (read == null) {
+            return !condition.holdsFor(data.at(condition.place()));
+        }
+        JsonNode given = data.at(accepted.placeOf(read.field(), data));
+        if (given.isMissingNode() && condition.testsPresence()) {
+            return !condition.holdsFor(given); // A default does not make a field present.
+        }
+        JsonNode value = newProjection(accepted, data).readValue(read.field(), event);
+        if (value == null) {
+            // A producer may send null in the events that a condition is meant to filter, even for a required field.
+            return given.isNull() && !condition.holdsFor(given);
+        }
+        return !condition.holdsFor(value.at(read.member()));
+    }
+
+    private ProjectionBuilder newProjection(AcceptedVersion accepted, JsonNode data) {
+        return new ProjectionBuilder(contract, part, accepted, numberOf(accepted), data);
     }
 
     /** The integer that the receipt stores. If a pattern has matched a number, it is that number. */
@@ -115,6 +161,14 @@ final class ContractEvaluator {
         return accepted.isPattern() && version.isNumber() && version.canConvertToLong()
                 ? version.longValue()
                 : accepted.version();
+    }
+
+    private Verdict rejectUndeclaredDataschema() {
+        return reject(
+                Reason.DATASCHEMA_MISMATCH,
+                contract.id() + " identifies the versions of this type by their dataschema, and no version declares"
+                        + " that of this event. If the event is version 1, declare its URI as the dataschema of"
+                        + " version 1. For a new dataschema, add another version.");
     }
 
     private Verdict rejectVersion() {

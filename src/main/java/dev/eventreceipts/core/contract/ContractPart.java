@@ -1,5 +1,9 @@
 package dev.eventreceipts.core.contract;
 
+import tools.jackson.core.JsonPointer;
+import java.util.Optional;
+import java.util.Map;
+import java.util.HashMap;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.core.cloudevent.OwnEvents;
@@ -103,6 +107,62 @@ public record ContractPart(
     /** Whether this part reads a field of this name. */
     public boolean readsField(String name) {
         return reads.stream().anyMatch(field -> field.name().equals(name));
+    }
+
+    /**
+     * A field that a consumer reads, or a member of that field.
+     *
+     * @param member relative to the field's value; empty for the value itself
+     */
+    record FieldReference(Field field, JsonPointer member) {}
+
+    /**
+     * Finds the field that a condition's pointer refers to. The pointer may be any place that the field has in any
+     * version, or lie below such a place. The longest place wins. If two fields have the same place, because a version
+     * has swapped them, a field's own pointers win over those of adapters.
+     *
+     * @return null if the consumer reads no field there
+     */
+    @Nullable
+    FieldReference findField(String pointer) {
+        Map<String, Field> byPlace = listFieldsByPlace();
+        for (JsonPointer place = JsonPointer.compile(pointer); place != null; place = place.head()) {
+            Field field = byPlace.get(place.toString());
+            String member = pointer.substring(place.length());
+            if (field != null && (member.isEmpty() || field.type().hasMembers())) {
+                return new FieldReference(field, JsonPointer.compile(member));
+            }
+        }
+        return null;
+    }
+
+    private Map<String, Field> listFieldsByPlace() {
+        Map<String, Field> byPlace = new HashMap<>();
+        for (Field field : reads) {
+            byPlace.putIfAbsent(field.pointer().toString(), field);
+        }
+        for (Field field : reads) {
+            field.otherPointers().forEach(place -> byPlace.putIfAbsent(place.toString(), field));
+        }
+        for (Field field : reads) {
+            for (AcceptedVersion version : accepts) {
+                version.adapter(field.name())
+                        .map(Adapter::pointer)
+                        .ifPresent(place -> byPlace.putIfAbsent(place.toString(), field));
+            }
+        }
+        return byPlace;
+    }
+
+    /** The first condition that compares a field's value, or a member of it; empty if there is none. */
+    Optional<Condition> findComparisonOf(Field field) {
+        return when.stream()
+                .filter(condition -> condition.readsData() && !condition.testsPresence())
+                .filter(condition -> {
+                    FieldReference compared = findField(condition.place());
+                    return compared != null && compared.field().equals(field);
+                })
+                .findFirst();
     }
 
     /** Whether this part looks at an event's data: for a field, a {@code when} condition or a JSON Schema. */

@@ -63,6 +63,11 @@ public record Field(
             };
         }
 
+        /** Whether a value of this type can have members or items. */
+        boolean hasMembers() {
+            return this == OBJECT || this == ARRAY || this == ANY;
+        }
+
         /** The name as it is written in a contract, such as {@code string}. */
         @Override
         public String toString() {
@@ -111,12 +116,6 @@ public record Field(
     public JsonPointer placeIn(JsonNode data) {
         return choosePlace(
                 Stream.concat(Stream.of(pointer), otherPointers.stream()).toList(), data);
-    }
-
-    /** The field's location in the data of a version whose adapter may have moved it. */
-    JsonPointer placeIn(JsonNode data, @Nullable Adapter adapter) {
-        JsonPointer moved = adapter == null ? null : adapter.pointer();
-        return moved == null ? placeIn(data) : moved;
     }
 
     /**

@@ -17,6 +17,11 @@ public class InvalidContractException extends RuntimeException {
         this.problem = problem;
     }
 
+    /** Where the error is. */
+    public String place() {
+        return place;
+    }
+
     /** What is wrong and what is allowed, without the place. */
     public String problem() {
         return problem;

@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.contract;
 
+import java.math.BigDecimal;
 import dev.eventreceipts.core.cloudevent.AttributeSyntax;
 import dev.eventreceipts.core.cloudevent.StrictJson;
 import java.util.Arrays;
@@ -16,6 +17,9 @@ public final class JsonValues {
      */
     private static final JsonMapper MAPPER = StrictJson.mapper(
             StreamReadConstraints.builder().maxNumberLength(2_000).build());
+
+    /** The most digits on either side of the decimal point. Writing out 1e999999999 would exhaust the memory. */
+    private static final int MAX_DIGITS = 400;
 
     private JsonValues() {}
 
@@ -81,6 +85,15 @@ public final class JsonValues {
             order = compare(one.path(names[i]), other.path(names[i]));
         }
         return order;
+    }
+
+    /** Whether the value is a number that is short enough to be written without an exponent. */
+    static boolean isOrdinaryNumber(JsonNode value) {
+        if (!value.isNumber()) {
+            return false;
+        }
+        BigDecimal number = value.decimalValue();
+        return number.scale() <= MAX_DIGITS && number.precision() - (long) number.scale() <= MAX_DIGITS;
     }
 
     /**

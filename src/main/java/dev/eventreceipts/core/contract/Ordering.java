@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.contract;
 
+import java.util.Set;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.core.cloudevent.Reason;
@@ -26,6 +27,7 @@ public record Ordering(
         String key, EventOrder mode, @Nullable String by) {
 
     private static final Pattern ATTRIBUTE_NAME = Pattern.compile("[a-z0-9]+");
+    private static final Set<Field.Type> NEVER_A_KEY = Set.of(Field.Type.BOOLEAN, Field.Type.OBJECT, Field.Type.ARRAY);
 
     /**
      * The ordering key of one event, such as a customer's id, with the number by which the event is sorted.
@@ -57,6 +59,18 @@ public record Ordering(
                 by == null || names.contains(by),
                 "/order/by",
                 "must be one of the fields that the consumer reads: " + names);
+        for (Field field : reads) {
+            ContractChecks.require(
+                    !field.name().equals(key) || !NEVER_A_KEY.contains(field.type()),
+                    "/order/key",
+                    "must name a string or an integer, but %s has the type %s".formatted(key, field.type()));
+            ContractChecks.require(
+                    !field.name().equals(by) || field.type() == Field.Type.INTEGER,
+                    "/order/by",
+                    ("must name an integer, but %s has the type %s. Declare a numeric timestamp as an integer (in a"
+                                    + " record, a long), or leave this out to order by the event's time")
+                            .formatted(by, field.type()));
+        }
     }
 
     /**

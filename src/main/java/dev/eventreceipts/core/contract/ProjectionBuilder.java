@@ -93,18 +93,26 @@ final class ProjectionBuilder {
         return new Binding.Result(null, projection, List.of());
     }
 
+    /** Reads one field with its adapter and default, instead of building; null if the field violates the contract. */
+    @Nullable
+    JsonNode readValue(Field field, ValidEvent event) {
+        read(field, event);
+        Found found = fields.get(field.name());
+        return found == null ? null : found.value();
+    }
+
     private void read(Field field, ValidEvent event) {
         Adapter adapter = accepted.adapter(field.name()).orElse(null);
-        JsonPointer pointer = field.placeIn(data, adapter);
+        JsonPointer pointer = accepted.placeOf(field, data);
         JsonNode given = data.at(pointer);
         String need = DataForm.findUnmetNeed(event, data, pointer);
         if (need != null) {
             reject(Reason.MISSING_DATA_FIELD, field, pointer, need);
         } else if (given.isMissingNode()) {
             readDefault(field, pointer);
-        } else if (adapter != null && !adapter.values().isEmpty()) {
+        } else if (adapter != null && !adapter.values().isEmpty() && !staysNull(field, given, adapter)) {
             readMappedValue(field, pointer, given, adapter);
-        } else if (adapter != null && adapter.multiply() != null && !isAllowedNull(field, given)) {
+        } else if (adapter != null && adapter.multiply() != null && !staysNull(field, given, adapter)) {
             readMultipliedValue(field, pointer, given, adapter);
         } else if (isStorable(given) && field.allows(given, version)) {
             fields.put(field.name(), new Found(given, pointer));
@@ -116,8 +124,9 @@ final class ProjectionBuilder {
         }
     }
 
-    private boolean isAllowedNull(Field field, JsonNode given) {
-        return given.isNull() && field.allows(given, version);
+    /** Whether the value is a null that the field allows. An adapter converts that only if it has a mapping for it. */
+    private boolean staysNull(Field field, JsonNode given, Adapter adapter) {
+        return given.isNull() && field.allows(given, version) && adapter.map(given) == null;
     }
 
     private void readMappedValue(Field field, JsonPointer pointer, JsonNode given, Adapter adapter) {
@@ -165,11 +174,19 @@ final class ProjectionBuilder {
     private void readDefault(Field field, JsonPointer pointer) {
         JsonNode value = field.defaultFor(version);
         if (value == null) {
-            reject(Reason.MISSING_DATA_FIELD, field, pointer, "is absent and has no default");
+            reject(Reason.MISSING_DATA_FIELD, field, pointer, "is absent and has no default" + adviseOnCondition(field));
         } else {
             fields.put(field.name(), new Found(value, pointer));
             defaults.add(field.name());
         }
+    }
+
+    /** Warns against the repair that would make a condition on this field filter all events; empty if there is none. */
+    private String adviseOnCondition(Field field) {
+        String advice = ". The condition %s needs this field. If the producer has renamed or moved it, add its new place"
+                + " with an adapter or other-pointers in a contract file, or with @At in a listener. Make the field"
+                + " optional only if the producer omits it on purpose";
+        return part.findComparisonOf(field).map(advice::formatted).orElse("");
     }
 
     private void reject(Reason reason, Field field, JsonPointer pointer, String problem) {

@@ -39,6 +39,16 @@ record VersionMatch(JsonNode version, @Nullable AcceptedVersion accepted) {
         return findByName(readAvroIdOrFirst(event, versions), declaring.isEmpty() ? versions : declaring);
     }
 
+    /**
+     * Whether the event counts as version 1 only because it names no version, although it has a {@code dataschema}
+     * that this version does not declare.
+     */
+    boolean overlooksDataschema(ValidEvent event) {
+        boolean isAssumed = event.schemaVersion() == null && version.equals(ValidEvent.FIRST_VERSION);
+        boolean isUnchecked = accepted != null && accepted.dataschema() == null && !accepted.isPattern();
+        return event.dataschema() != null && isAssumed && isUnchecked;
+    }
+
     /** An exact name or number takes precedence over a pattern. */
     private static VersionMatch findByName(JsonNode version, List<AcceptedVersion> versions) {
         AcceptedVersion accepted = versions.stream()

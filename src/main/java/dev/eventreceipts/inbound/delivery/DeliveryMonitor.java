@@ -1,5 +1,7 @@
 package dev.eventreceipts.inbound.delivery;
 
+import java.util.HashSet;
+import java.util.HashMap;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.ConsumerContract;
@@ -39,8 +41,13 @@ class DeliveryMonitor {
 
     private static final Logger log = LoggerFactory.getLogger(DeliveryMonitor.class);
 
+    private static final int MAX_LOGGED_DATASCHEMAS = 10;
+
     private final Map<String, LogLimit> logLimits = new ConcurrentHashMap<>();
-    private final Set<String> warnedOfDataschema = ConcurrentHashMap.newKeySet();
+
+    /** The unchecked {@code dataschema} URIs that have been logged, by consumer. */
+    private final Map<String, Set<String>> loggedDataschemas = new HashMap<>();
+
     private final DeliveryMetrics metrics;
     private final TrafficCounter traffic;
     private final ProducerActivity activity;
@@ -167,12 +174,12 @@ class DeliveryMonitor {
             valid.verdicts().stream()
                     .filter(Verdict.Accepted.class::isInstance)
                     .flatMap(verdict -> valid.contracts().find(verdict.consumer()).stream())
-                    .forEach(contract -> warnOnceIfDataschemaIsOverlooked(contract, valid.event()));
+                    .forEach(contract -> warnIfDataschemaIsOverlooked(contract, valid.event()));
         }
     }
 
-    private void warnOnceIfDataschemaIsOverlooked(ConsumerContract contract, ValidEvent event) {
-        if (contract.overlooksDataschema(event) && warnedOfDataschema.add(contract.id())) {
+    private void warnIfDataschemaIsOverlooked(ConsumerContract contract, ValidEvent event) {
+        if (contract.overlooksDataschema(event) && isNewDataschema(contract.id(), event.dataschema())) {
             log.warn(
                     "{} has accepted an event as version 1 because the event names no version, but has not checked its dataschema, {}."
                             + " If the producer announces a change with a new dataschema, that change goes unnoticed."
@@ -180,6 +187,11 @@ class DeliveryMonitor {
                     contract.id(),
                     LogFormatUtils.formatValue(event.dataschema(), 200, true));
         }
+    }
+
+    private synchronized boolean isNewDataschema(String consumer, @Nullable String uri) {
+        Set<String> logged = loggedDataschemas.computeIfAbsent(consumer, any -> new HashSet<>());
+        return uri != null && logged.size() < MAX_LOGGED_DATASCHEMAS && logged.add(uri);
     }
 
     /**

@@ -34,6 +34,7 @@ final class Comparison {
     private final Events stillRejected = new Events();
     private final Events newlyRejected = new Events();
     private final Events readDifferently = new Events();
+    private long newlyAcceptedButFiltered;
     private long stillAccepted;
     private long sampledFrom;
     private boolean complete = true;
@@ -164,8 +165,12 @@ final class Comparison {
     void addRejected(ReadResult input, @Nullable String producer, String href) {
         for (ReadResult.Item item : input.events()) {
             if (isRelevant(item.event().type(), producer)) {
-                Sample sample = sample(item.event(), href, null, verdictOfCandidate(item.event(), producer));
+                Verdict verdict = verdictOfCandidate(item.event(), producer);
+                Sample sample = sample(item.event(), href, null, verdict);
                 (isRejectedByCandidate(sample) ? stillRejected : newlyAccepted).add(sample);
+                if (verdict instanceof Verdict.Accepted accepted && accepted.isFiltered()) {
+                    newlyAcceptedButFiltered++;
+                }
             }
         }
     }
@@ -241,6 +246,10 @@ final class Comparison {
                         accepted,
                         newlyRejected.describe("would be rejected"),
                         readDifferently.describe("would be read differently"));
+        if (newlyAcceptedButFiltered > 0) {
+            summary += " Of the rejected events that would be accepted, %,d would be filtered."
+                    .formatted(newlyAcceptedButFiltered);
+        }
         long known = Math.max(accepted, sampledFrom);
         summary += describeLoss().map(loss -> " " + loss).orElse("") + describeSample();
         if (!hasAllRejections) {

@@ -74,7 +74,7 @@ final class ListenerContractFactory {
                 annotation.id(),
                 List.of(annotation.from()),
                 1,
-                findOrdering(annotation, fields),
+                findOrdering(annotation),
                 annotation.id(),
                 List.of(part));
     }
@@ -99,7 +99,7 @@ final class ListenerContractFactory {
         }
     }
 
-    private static @Nullable Ordering findOrdering(WebhookListener annotation, List<Field> fields) {
+    private static @Nullable Ordering findOrdering(WebhookListener annotation) {
         String by = annotation.orderBy().isEmpty() ? null : annotation.orderBy();
         if (annotation.key().isEmpty()) {
             Assert.isTrue(
@@ -107,17 +107,6 @@ final class ListenerContractFactory {
                     "order and orderBy need a key, as in key = \"customer\"");
             return null;
         }
-        List<String> names = fields.stream().map(Field::name).toList();
-        Assert.isTrue(
-                by == null || names.contains(by),
-                "orderBy must be one of the fields that the listener reads: " + names);
-        Assert.isTrue(
-                by == null || annotation.order() != EventOrder.STRICT,
-                "orderBy cannot be combined with STRICT, which keeps the order of arrival");
-        Assert.isTrue(
-                fields.stream().noneMatch(field -> field.name().equals(by) && field.type() != Field.Type.INTEGER),
-                "orderBy must name an integer, and " + by
-                        + " is none. Declare a numeric timestamp as a long, or remove orderBy to order by the event's time");
         return new Ordering(annotation.key(), annotation.order(), by);
     }
 

@@ -94,9 +94,26 @@ final class ListenerMethod {
             ConsumerContract contract =
                     ListenerContractFactory.declare(annotation, findPayloadType(), findStripeTypes(), producers, host);
             this.declared = readsBody() ? contract.withReadsBody() : contract;
-        } catch (IllegalArgumentException | InvalidContractException e) {
-            throw new InvalidSetupException("The listener %s is misconfigured: %s.".formatted(this, e.getMessage()));
+        } catch (IllegalArgumentException e) {
+            throw misconfigured(e.getMessage());
+        } catch (InvalidContractException e) {
+            throw misconfigured(findAttribute(e.place()) + " " + e.problem());
         }
+    }
+
+    private InvalidSetupException misconfigured(@Nullable String problem) {
+        return new InvalidSetupException("The listener %s is misconfigured: %s.".formatted(this, problem));
+    }
+
+    /** Translates a place in a contract, such as {@code /order/by}, to the annotation's attribute. */
+    private static String findAttribute(String place) {
+        return switch (place.substring(place.lastIndexOf('/') + 1)) {
+            case "by" -> "orderBy";
+            case "key" -> "key";
+            case "dataschema" -> "dataschema";
+            case "version", "name" -> "versions";
+            default -> place.startsWith("/types") ? "type" : place;
+        };
     }
 
     private Method findInvocable() {

@@ -114,6 +114,22 @@ class AdaptedDataTests {
     }
 
     @Test
+    void defaultIsWrittenIntoAParentThatAnotherFieldCreates() {
+        String keys = "reads: [{ field: a, type: any, pointer: /sum/value, other-pointers: [/sum] },"
+                + " { field: b, type: any, pointer: /sum/unit, default: EUR }]";
+
+        assertThat(send(keys, "{\"sum\":5}")).isEqualTo("{\"sum\":{\"value\":5,\"unit\":\"EUR\"}}");
+    }
+
+    @Test
+    void nullOfAnOptionalFieldNeedsNoMapping() {
+        String keys = "accepts: [{ version: 1, adapt: [{ field: f, values: [{ from: OK, to: paid }] }] }],"
+                + " reads: [{ field: f, type: string, default: null }]";
+
+        assertThat(send(keys, "{\"f\":null}")).isEqualTo("{\"f\":null}");
+    }
+
+    @Test
     void avroStaysAsItIs() {
         ValidEvent event = event("avro/binary", new byte[] {0, 0, 0, 0, 7}, MissingNode.getInstance());
 

@@ -42,6 +42,8 @@ class SeveralDocumentsTests {
             paid     | 4 | urn:shared | 4 {"euros":1.5}
             paid     |   | urn:shared | schema-version-not-accepted
             paid     | 2 | urn:other  | dataschema-mismatch
+            paid     |   | urn:other  | dataschema-mismatch
+            noted    |   | urn:other  | 1 {}
             refunded |   |            | 1 {}
             refunded | 2 |            | schema-version-not-accepted
             refunded |   | urn:euros  | dataschema-mismatch

@@ -285,6 +285,77 @@ class VerdictTests {
         }
     }
 
+    private static final String RENAMED_IN_VERSION_2 = """
+            id: a
+            types: [paid]
+            when: [%s]
+            accepts:
+              - version: 1
+              - version: 2
+                adapt:
+                  - { field: status, pointer: /state, values: [{ from: PAID, to: paid }] }
+                  - { field: customer, pointer: /buyer }
+            reads:
+              - { field: status, type: string, values: [paid, void] }
+              - { field: customer, type: object, default: { country: DE } }
+              - { field: mode, type: string, other-pointers: [/meta/mode], default: live }
+            """;
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            /status=paid                | 2 | {"state":"PAID"}                           | accepted
+            /state=paid                 | 1 | {"status":"paid"}                          | accepted
+            /status=paid                | 1 | {"status":"void","mode":7}                 | filtered
+            /mode!=test                 | 1 | {"status":"paid","meta":{"mode":"test"}}   | filtered
+            /meta/mode=live             | 1 | {"status":"paid"}                          | accepted
+            /status=paid                | 1 | {"status":null}                            | filtered
+            /status=paid                | 2 | {"state":null}                             | filtered
+            /mode=live                  | 1 | {"status":"paid","mode":null}              | filtered
+            /status=paid                | 1 | {"state":"paid"}                           | missing-data-status
+            /status=paid                | 1 | {"status":7}                               | invalid-data-status
+            /status=paid                | 1 | {"status":"open"}                          | invalid-data-status
+            /status=paid                | 2 | {"state":"VOID"}                           | invalid-data-status
+            /status=paid, /mode=test    | 1 | {}                                         | filtered
+            /customer/country=FR        | 2 | {"state":"PAID","buyer":{"country":"FR"}}  | accepted
+            /customer/country=DE        | 2 | {"state":"PAID"}                           | accepted
+            /customer/country=DE        | 2 | {"state":"PAID","buyer":{"land":"DE"}}     | filtered
+            /customer/country=DE        | 2 | {"state":"PAID","buyer":"DE"}              | invalid-data-customer
+            /state/code=CA              | 1 | {"status":"paid","state":{"code":"CA"}}    | accepted
+            /status=*                   | 2 | {"state":"PAID"}                           | accepted
+            /status=*                   | 2 | {"status":"paid"}                          | filtered
+            /mode=*                     | 1 | {"status":"paid"}                          | filtered
+            /mode!=*                    | 1 | {"status":"paid"}                          | accepted
+            /customer=*                 | 2 | {"state":"PAID","buyer":{}}                | accepted
+            /lines!=*                   | 1 | {"status":"paid","lines":[]}               | filtered
+            /metadata/app=shop          | 1 | {}                                         | filtered
+            /sum=1.5                    | 1 | {"status":"paid","sum":1.50}               | accepted
+            /sum=1.5                    | 1 | {"status":"paid","sum":"1.50"}             | filtered
+            /sum=1*                     | 1 | {"status":"paid","sum":1e999999999}        | accepted
+            """)
+    void conditionSeesWhatTheConsumerSees(String conditions, String version, String data, String expected) {
+        Verdict verdict = ContractYamlTests.read(RENAMED_IN_VERSION_2.formatted(conditions))
+                .verdict(event(version, null, data));
+
+        if (verdict instanceof Verdict.Accepted accepted) {
+            assertThat(accepted.isFiltered() ? "filtered" : "accepted").isEqualTo(expected);
+        } else {
+            assertThat(((Verdict.Rejected) verdict).violations())
+                    .extracting(Violation::code)
+                    .containsExactly(expected);
+        }
+    }
+
+    @Test
+    void absentFieldOfAConditionAdvisesItsNewPlaceFirst() {
+        ConsumerContract contract = ContractYamlTests.read(RENAMED_IN_VERSION_2.formatted("/status=paid"));
+
+        assertThat(violations(contract, event("1", null, "{}")))
+                .singleElement()
+                .extracting(Violation::detail)
+                .asString()
+                .containsSubsequence("/status=paid", "add its new place", "optional only if", "on purpose");
+    }
+
     private static ConsumerContract reading(String field) {
         return ContractYamlTests.read("""
                 id: all@1

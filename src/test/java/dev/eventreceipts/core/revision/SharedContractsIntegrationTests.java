@@ -70,6 +70,13 @@ class SharedContractsIntegrationTests {
             return client.post("/events", headers, ReceiverClient.data(version, "paid"));
         }
 
+        /** Returns the status of the response. */
+        int sendParcel(String id, int version, String member, String value) {
+            Map<String, String> headers = EventBuilder.order().id(id).type("parcels").headers();
+            String data = "{\"schemaVersion\":%s,\"%s\":\"%s\"}".formatted(version, member, value);
+            return client.post("/events", headers, data).status();
+        }
+
         /** Oldest first. */
         List<String> audit(String consumer) {
             List<String> actions = new ArrayList<>(
@@ -91,6 +98,12 @@ class SharedContractsIntegrationTests {
 
     private static String contract(String id, int version) {
         return "id: %1$s\ntypes: [%1$s]\naccepts: [{ version: %2$s }]\n".formatted(id, version);
+    }
+
+    private static String[] targetAt(WebServer billing) {
+        return new String[] {
+            "--event-receipts.targets.billing.url=" + billing.url(), "--event-receipts.targets.billing.idempotent=true"
+        };
     }
 
     @BeforeAll
@@ -135,8 +148,7 @@ class SharedContractsIntegrationTests {
                 Node withTarget = new Node(
                         database,
                         contract("other", 1),
-                        "--event-receipts.targets.billing.url=" + billing.url(),
-                        "--event-receipts.targets.billing.idempotent=true")) {
+                        targetAt(billing))) {
             Map<String, String> headers =
                     EventBuilder.order().type("books").dataschema("urn:euros").headers();
             ReceiverClient client = withFile.client;
@@ -162,20 +174,62 @@ class SharedContractsIntegrationTests {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void uncheckedDataschemaIsLoggedOnceForEachConsumer(CapturedOutput log) {
+    void eachUncheckedDataschemaIsLoggedOnceUpToTenForAConsumer(CapturedOutput log) {
         one.declare("unchecked", contract("unchecked", 1));
 
-        for (String dataschema : List.of("urn:cents", "urn:euros")) {
+        for (int i = 0; i < 24; i++) {
             Map<String, String> headers = EventBuilder.order()
                     .type("unchecked")
-                    .dataschema(dataschema)
+                    .dataschema("urn:unchecked:" + i / 2)
                     .headers();
             assertThat(one.client.post("/events", headers, "{}").status()).isEqualTo(201);
         }
 
         assertThat(log)
-                .containsOnlyOnce("unchecked has accepted an event as version 1")
-                .contains("urn:cents", "Declare the dataschema of version 1");
+                .contains("unchecked has accepted an event as version 1", "Declare the dataschema of version 1")
+                .containsOnlyOnce("\"urn:unchecked:0\"")
+                .containsOnlyOnce("\"urn:unchecked:9\"")
+                .doesNotContain("urn:unchecked:10");
+    }
+
+    @Test
+    void replayAfterARenameDeliversEachEventThatMeetsTheConditionOnce() throws IOException {
+        String database = PostgresServer.newDatabase();
+        String parcels = """
+                id: parcels
+                types: [parcels]
+                when: [/status=delivered]
+                reads: [{ field: status, type: string }]
+                deliver-to: billing
+                """;
+        String repaired = parcels + "accepts: [{ version: 1 }, { version: 2, adapt: [{ field: status, pointer: /state }] }]";
+        List<String> delivered = new CopyOnWriteArrayList<>();
+        try (WebServer billing = new WebServer(exchange -> {
+                    delivered.add(exchange.getRequestHeaders().getFirst("ce-id"));
+                    WebServer.answer(204).handle(exchange);
+                });
+                Node first = new Node(database, parcels, targetAt(billing));
+                Node second = new Node(database, parcels, targetAt(billing))) {
+            assertThat(first.sendParcel("old", 1, "status", "delivered")).isEqualTo(201);
+            assertThat(first.sendParcel("a", 2, "state", "delivered")).isEqualTo(422);
+            assertThat(second.sendParcel("b", 2, "state", "delivered")).isEqualTo(422);
+            assertThat(second.sendParcel("unwanted", 2, "state", "packed")).isEqualTo(422);
+            assertThat(first.client
+                            .post("/contracts/check", Map.of("Content-Type", "application/yaml"), repaired)
+                            .at("/summary"))
+                    .contains("Of the rejected events that would be accepted, 1 would be filtered.");
+
+            first.declare("first", repaired);
+            second.declare("first", repaired);
+            second.client.postJson("/replays", "{\"events\": {\"consumer\": \"parcels\"}}");
+            await().until(() -> first.client.get("/rejections?resolution=open").items().isEmpty());
+
+            assertThat(first.sendParcel("b", 2, "state", "delivered")).isEqualTo(200);
+            assertThat(second.sendParcel("c", 2, "state", "delivered")).isEqualTo(201);
+            await().untilAsserted(() -> assertThat(first.client.get("/receipts").items().findValuesAsString("outcome"))
+                    .containsExactlyInAnyOrder("delivered", "delivered", "delivered", "delivered", "filtered"));
+            assertThat(delivered).containsExactlyInAnyOrder("old", "a", "b", "c");
+        }
     }
 
     @Test
@@ -198,8 +252,7 @@ class SharedContractsIntegrationTests {
             try (Node next = new Node(
                     database,
                     early,
-                    "--event-receipts.targets.billing.url=" + billing.url(),
-                    "--event-receipts.targets.billing.idempotent=true")) {
+                    targetAt(billing))) {
                 await().until(() -> old.client.get(message).at("/outcome").equals("delivered"));
                 assertThat(old.client.get("/target-failures").items()).isEmpty();
                 assertThat(read(browser, next, "/console/instances"))

@@ -423,8 +423,8 @@ class ListenerRegistryTests {
             NoCondition     | when = "/livemode" must compare a JSON Pointer or an attribute with a value
             NoKey           | order and orderBy need a key
             UnknownKey      | must be subject, the name of an extension, or one of the fields that the consumer reads
-            UnknownCount    | orderBy must be one of the fields that the listener reads: [id, amountPaid, number]
-            StrictCount     | orderBy cannot be combined with STRICT
+            UnknownCount    | orderBy must be one of the fields that the consumer reads: [id, amountPaid, number]
+            StrictCount     | orderBy cannot be combined with strict
             BatchWithoutList       | Make each parameter a List
             BatchWithOneReceipt    | Make each parameter a List
             BatchWithoutParameters | Make each parameter a List
