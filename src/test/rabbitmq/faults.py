@@ -1,4 +1,4 @@
-"""Takes the example "rabbitmq" through five faults, one after the other. .ci/run-rabbitmq prepares the working directory."""
+"""Takes the example "rabbitmq" through several faults, one after the other. .ci/run-rabbitmq prepares the working directory."""
 import contextlib
 import json
 import os
@@ -16,6 +16,7 @@ import pika
 
 LOOPBACK = "127.0.0.1"
 QUEUE = "orders"
+DEAD_LETTER_QUEUE = "orders.dead-letters"
 UNPRIVILEGED = {"user": 65534, "group": 65534}  # PostgreSQL refuses to run as root
 HOLD_SECONDS = 10  # longer than two attempts to store a message
 
@@ -130,7 +131,13 @@ def start_broker():
 def open_queue():
     opened = pika.BlockingConnection(pika.ConnectionParameters(LOOPBACK, AMQP_PORT, heartbeat=0)).channel()
     opened.confirm_delivery()
-    opened.queue_declare(QUEUE, durable=True, arguments={"x-single-active-consumer": True})
+    opened.queue_declare(QUEUE, durable=True, arguments={
+        "x-queue-type": "quorum",
+        "x-single-active-consumer": True,
+        "x-delivery-limit": 3,
+        "x-dead-letter-exchange": "",
+        "x-dead-letter-routing-key": DEAD_LETTER_QUEUE,
+    })
     return opened
 
 
@@ -193,8 +200,8 @@ def await_effects(statuses):
     await_value("effects", lambda: query("select status from order_history order by id"), expected_effects)
 
 
-def count_queued():
-    return channel.queue_declare(QUEUE, passive=True).method.message_count
+def count_queued(queue=QUEUE):
+    return channel.queue_declare(queue, passive=True).method.message_count
 
 
 def expect_application_to_hold(messages):
@@ -266,6 +273,21 @@ def deployment_repairs_a_changed_payload():
     await_effects(publish_changes("after-repair", 2, field="state"))
 
 
+def stop_during_a_database_outage_keeps_the_message():
+    """The receiver is slow to stop without its database, and the listener container runs until it has stopped."""
+    stop("postgres", signal.SIGQUIT)
+    waiting = publish_changes("stop-in-outage", 1)
+    await_value("messages that the application has not fetched", count_queued, 0)
+    stop("application")
+    expect("dead letters", count_queued(DEAD_LETTER_QUEUE), 0)
+    await_value("messages that RabbitMQ has requeued", count_queued, 1)
+
+    Relay.refused = 0  # The application may return the message while its container stops.
+    start_database()
+    start_application("repaired")
+    await_effects(waiting)
+
+
 def graceful_stop_hands_the_queue_over_in_order():
     """This script plays the standby instance. The backlog is larger than what the application prefetches."""
     received = []
@@ -298,6 +320,7 @@ try:
         database_outage_keeps_the_order,
         poison_message_is_stored_and_blocks_nothing,
         deployment_repairs_a_changed_payload,
+        stop_during_a_database_outage_keeps_the_message,
         graceful_stop_hands_the_queue_over_in_order,
     ):
         begun = time.monotonic()

@@ -29,7 +29,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
@@ -189,14 +188,6 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
         return hasStarted;
     }
 
-    /** Ends the waits in {@code receive} before listener containers stop, because those wait for their threads. */
-    @EventListener
-    void shutdownBegan(ContextClosedEvent event) {
-        if (application.equals(event.getApplicationContext()) && context.isActive()) {
-            context.getBean(InProcessDeliveryService.class).beginShutdown();
-        }
-    }
-
     private synchronized void startIfReady() {
         if (isRunning && hasBeenReady) {
             context.start();
@@ -218,15 +209,21 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
                 hostBeans.registerDependentBean(BeanFactoryUtils.transformedBeanName(other), beanName);
             }
         }
+        context.getBean(InProcessDeliveryService.class).allowWaits();
         isRunning = true;
         startIfReady();
     }
 
-    /** Stops the background work, and waits for running handlers, outgoing requests and jobs. */
+    /**
+     * Stops the background work, and waits for running handlers, outgoing requests and jobs. Then it ends the waits in
+     * {@code receive}, because listener containers stop next and wait for their threads. That must come last: stopping
+     * is slow without a database, and meanwhile each exception would use up one of a message's deliveries.
+     */
     @Override
     public synchronized void stop() {
         isRunning = false;
         context.stop();
+        context.getBean(InProcessDeliveryService.class).endWaits();
     }
 
     @Override

@@ -58,6 +58,7 @@ class ReceiveIntegrationTests {
 
     private static String database;
     private static RunningReceiver running;
+    private static GenericApplicationContext sharedApplication;
     private static EventReceipts receipts;
     private static JdbcTemplate jdbc;
     private static ReceiverClient ada;
@@ -96,6 +97,7 @@ class ReceiveIntegrationTests {
     static void start() {
         database = PostgresServer.newDatabase();
         running = start(application -> {
+            sharedApplication = application;
             application.registerBean(
                     "early", InitializingBean.class, () -> () -> receiveAtStartup(application, "in-bean"));
             application.registerBean(ApplicationRunner.class, () -> arguments -> {
@@ -364,6 +366,40 @@ class ReceiveIntegrationTests {
     }
 
     @Test
+    void waitGoesOnWhileTheReceiverItselfStops() throws Exception {
+        RunningReceiver stopping = start(application -> {});
+        EventReceipts own = stopping.receipts();
+        var slowPart = new Container();
+        stopping.addBean("slowPart", slowPart);
+        Thread shutdown = new Thread(stopping::close);
+        shutdown.start();
+        try (Connection outage = blockWrites()) {
+            slowPart.isStopping.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            Call call = Call.startAndAwaitPause(() -> receive(own, id));
+            outage.rollback();
+            call.join();
+        } finally {
+            slowPart.mayStop.complete(true);
+            shutdown.join();
+        }
+        assertThat(isRecorded(id)).isTrue();
+    }
+
+    @Test
+    void pauseEndsTheWaitAndRestartRestoresIt() throws Exception {
+        try (Connection outage = blockWrites()) {
+            Call call = Call.startAndAwaitPause(() -> receive(receipts, id));
+            sharedApplication.pause();
+            assertThatThrownBy(call::join).hasCauseInstanceOf(TransientDataAccessException.class);
+            outage.rollback();
+        } finally {
+            sharedApplication.restart();
+        }
+
+        waitsUntilTheDatabaseAcceptsWrites();
+    }
+
+    @Test
     void shutdownEndsTheWaitBeforeContainersStopAndLetsNoMessageOvertake() throws Exception {
         var container = new Container();
         RunningReceiver stopping = start(application -> application.registerBean(Container.class, () -> container));
@@ -375,7 +411,11 @@ class ReceiveIntegrationTests {
             assertThatThrownBy(call::join).hasCauseInstanceOf(TransientDataAccessException.class);
             outage.rollback();
 
+            long before = System.nanoTime();
             assertThatThrownBy(() -> receive(own, "next")).isInstanceOf(TransientDataAccessException.class);
+            assertThat(Duration.ofNanos(System.nanoTime() - before))
+                    .as("the pause that saves deliveries if a container stops in a later phase")
+                    .isGreaterThan(Duration.ofSeconds(4));
         } finally {
             container.mayStop.complete(true);
             shutdown.join();

@@ -17,7 +17,19 @@ class RabbitConfiguration {
 
     @Bean
     Queue ordersQueue() {
-        return QueueBuilder.durable("orders").singleActiveConsumer().build();
+        return QueueBuilder.durable("orders")
+                .quorum()
+                .singleActiveConsumer()
+                .deliveryLimit(20) // This is the default since RabbitMQ 4.
+                .deadLetterExchange("") // The default exchange routes by a queue's name.
+                .deadLetterRoutingKey("orders.dead-letters")
+                .build();
+    }
+
+    /** Keeps the messages that have exceeded the delivery limit, which RabbitMQ would otherwise drop. */
+    @Bean
+    Queue deadLetterQueue() {
+        return QueueBuilder.durable("orders.dead-letters").quorum().build();
     }
 
     @Bean
