@@ -8,6 +8,8 @@ package dev.eventreceipts;
  * state {@code failed}, and remains there as a dead letter until an operator retries or dismisses it. The exception has
  * the same effect if it is the cause of another exception. After any other exception, the event is retried, unless a
  * listener lists it in {@link WebhookListener#noRetryFor}.
+ *
+ * <p>If a chain of causes has both this exception and a {@link RetryLaterException}, the outermost of them decides.
  */
 public class NonRetryableEventException extends RuntimeException {
 

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The exception has the same effect if it is the cause of another exception. It never makes an event failed,
  * whatever {@link WebhookListener#noRetryFor} says, and does not count towards {@link WebhookListener#maxAttempts}. Its
  * stack trace is not logged.
+ *
+ * <p>However, if a chain of causes also has a {@link NonRetryableEventException}, the outermost of the two decides.
  */
 public class RetryLaterException extends RuntimeException {
 

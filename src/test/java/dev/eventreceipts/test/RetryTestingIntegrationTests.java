@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.EventOrder;
+import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.RateLimitedException;
 import dev.eventreceipts.RetryLaterException;
 import dev.eventreceipts.WebhookListener;
@@ -15,8 +16,11 @@ import dev.eventreceipts.outbound.outbox.Outbox;
 import dev.eventreceipts.outbound.outbox.PauseService;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -44,6 +48,7 @@ import org.springframework.transaction.annotation.Transactional;
 class RetryTestingIntegrationTests {
 
     private static final Set<String> tickets = ConcurrentHashMap.newKeySet();
+    private static final Map<String, RuntimeException> exceptions = new ConcurrentHashMap<>();
 
     @Autowired
     WebhookTester webhooks;
@@ -92,6 +97,16 @@ class RetryTestingIntegrationTests {
             throw new RateLimitedException(Duration.ofHours(1));
         }
 
+        @WebhookListener(
+                id = "throw",
+                from = "stripe",
+                type = "throw",
+                versions = "*",
+                noRetryFor = IllegalStateException.class)
+        void throwPrepared(Ticket ticket) {
+            throw Objects.requireNonNull(exceptions.get(ticket.id()));
+        }
+
         private static void requireTicket(Ticket ticket) {
             if (!tickets.contains(ticket.id())) {
                 throw new RetryLaterException(Duration.ofHours(1));
@@ -118,6 +133,22 @@ class RetryTestingIntegrationTests {
     void failureIsNotAPostponement() {
         assertThatThrownBy(() -> assertThat(send("mail")).isPostponedBy("send-mail"))
                 .hasMessageContaining("is retrying in send-mail");
+    }
+
+    @Test
+    void nonRetryableExceptionOverridesAPostponementInItsCause() {
+        var givenUp = new NonRetryableEventException("too late", new RetryLaterException(Duration.ofHours(1)));
+        exceptions.put(ticket, new CompletionException(givenUp));
+
+        assertThat(send("throw")).hasFailedIn("throw", "too late");
+    }
+
+    @Test
+    void postponementOverridesANonRetryableCauseAndNoRetryFor() {
+        var postponed = new RetryLaterException(Duration.ofHours(1), new NonRetryableEventException("no such order"));
+        exceptions.put(ticket, new IllegalStateException(postponed));
+
+        assertThat(send("throw")).isPostponedBy("throw");
     }
 
     @Test

@@ -124,8 +124,10 @@ final class HandlerFailureClassifier {
                 .findFirst();
     }
 
+    /** Finds a request to postpone the event, unless a {@link NonRetryableEventException} wraps that request. */
     private static Optional<RetryLaterException> findRetryLater(Throwable failure) {
         return Failures.withCauses(failure)
+                .takeWhile(cause -> !(cause instanceof NonRetryableEventException))
                 .filter(RetryLaterException.class::isInstance)
                 .map(RetryLaterException.class::cast)
                 .findFirst();

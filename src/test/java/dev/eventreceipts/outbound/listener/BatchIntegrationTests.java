@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.eventreceipts.EventInterceptor;
 import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.NonRetryableEventException;
+import dev.eventreceipts.RateLimitedException;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.fixtures.PostgresServer;
@@ -161,12 +162,14 @@ class BatchIntegrationTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"exception", "non-retryable", "listed", "swallowed", "flush", "commit"})
+    @ValueSource(strings = {"exception", "non-retryable", "given-up", "listed", "swallowed", "flush", "commit"})
     void badEventDoesNotFailItsNeighbors(String fault, CapturedOutput log) throws Exception {
         behavior = call -> {
             if (isSecondEvent(call)) {
                 switch (fault) {
                     case "non-retryable" -> throw new NonRetryableEventException("no such order");
+                    case "given-up" ->
+                        throw new NonRetryableEventException("too late", new RateLimitedException(Duration.ofHours(1)));
                     case "listed" -> throw new UncheckedIOException(new FileNotFoundException("no form"));
                     case "swallowed" ->
                         assertThat(catchException(() -> call.jdbc.execute("select 1 / 0")))
@@ -181,7 +184,9 @@ class BatchIntegrationTests {
         sendBacklog(shared, "a", "b", "c");
 
         awaitOnlyNeighborsBooked(shared);
-        String failure = List.of("non-retryable", "listed").contains(fault) ? "cannot process" : "Attempt 1 to deliver";
+        String failure = List.of("non-retryable", "given-up", "listed").contains(fault)
+                ? "cannot process"
+                : "Attempt 1 to deliver";
         patiently()
                 .untilAsserted(() -> assertThat(log)
                         .containsPattern(failure + " .*" + calls.get(1).receipt.eventId()));
