@@ -2,9 +2,11 @@ package dev.eventreceipts.test;
 
 import dev.eventreceipts.autoconfigure.EventReceiptsAutoConfiguration;
 import java.util.List;
+import java.util.Map;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
@@ -12,8 +14,9 @@ import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.util.ClassUtils;
 
 /**
- * Adds {@link TestCredentials} and a {@link WebhookTester} to each test context that has a receiver. Spring's
- * TestContext framework finds this class in {@code spring.factories}; {@code SpringApplication} never asks for it.
+ * Adds {@link TestCredentials}, a {@link WebhookTester} and default settings to each test context that has a receiver.
+ * Spring's TestContext framework finds this class in {@code spring.factories}; {@code SpringApplication} never asks for
+ * it.
  */
 final class TesterCustomizerFactory implements ContextCustomizerFactory {
 
@@ -30,9 +33,21 @@ final class TesterCustomizerFactory implements ContextCustomizerFactory {
         public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration config) {
             context.addBeanFactoryPostProcessor(beans -> {
                 if (beans.containsBeanDefinition(EventReceiptsAutoConfiguration.class.getName())) {
+                    addDefaults(context);
                     addBeans(context, beans);
                 }
             });
+        }
+
+        /**
+         * Keeps the rejections of an earlier test run from being replayed during this one. All of the application's
+         * property sources exist by now, so an explicit setting takes precedence.
+         */
+        private static void addDefaults(ConfigurableApplicationContext context) {
+            Map<String, Object> defaults = Map.of("event-receipts.replay-on-deployment", false);
+            context.getEnvironment()
+                    .getPropertySources()
+                    .addLast(new MapPropertySource("eventReceiptsTestDefaults", defaults));
         }
 
         private static void addBeans(ConfigurableApplicationContext context, ConfigurableListableBeanFactory beans) {
