@@ -49,7 +49,7 @@ final class StartCheck implements BeanFactoryPostProcessor {
         }
         String[] dataSources = beans.getBeanNamesForType(DataSource.class, true, false);
         if (beans.getRegisteredScope(WebApplicationContext.SCOPE_REQUEST) == null) {
-            log.info("Event Receipts is off, because this is not a servlet application");
+            logMissingWebServer(environment);
         } else if (dataSources.length > 1) {
             throw new InvalidSetupException(
                     "Event Receipts cannot choose between the application's DataSource beans: %s."
@@ -62,6 +62,21 @@ final class StartCheck implements BeanFactoryPostProcessor {
                             + " or set event-receipts.enabled to false.");
         } else {
             log.info("Event Receipts is off, because the application has no DataSource");
+        }
+    }
+
+    /**
+     * Settings suggest that the application expects a receiver. Startup goes on, because a one-off command needs none.
+     */
+    private static void logMissingWebServer(Environment environment) {
+        String reason = "Event Receipts is off, because this is not a servlet application";
+        if (hasSettings(environment)) {
+            log.warn(
+                    "{}. Its listeners will not run, although it has settings below event-receipts. Run it with Spring MVC"
+                            + " and a web server, or set event-receipts.enabled to false.",
+                    reason);
+        } else {
+            log.info(reason);
         }
     }
 

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -22,6 +26,17 @@ class StartCheckTests {
         StartCheck.checkVersion(BootVersion.parse("4.10.0-M1"));
 
         assertThat(log).contains("is tested with Spring Boot 4.0 to 4.2, but this application has 4.10");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"event-receipts.producers.shop.in-process=true, WARN", "server.port=0, INFO"})
+    void missingWebServerIsAWarningOnlyIfThereAreSettings(String setting, String level, CapturedOutput log) {
+        new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(StartCheck.class))
+                .withPropertyValues(setting)
+                .run(application -> assertThat(application).hasNotFailed());
+
+        assertThat(log).containsPattern(level + ".*Event Receipts is off, because this is not a servlet application");
     }
 
     @Test
