@@ -32,7 +32,7 @@ record IncidentCause(String reason, String consumer, String type, String schemaV
 
     static IncidentCause of(RejectionFilter filter) {
         return new IncidentCause(
-                filter.reason(), filter.consumer(), filter.type(), filter.schemaVersion(), filter.producer());
+                filter.reason(), filter.consumer(), filter.exactType(), filter.schemaVersion(), filter.producer());
     }
 
     String incidentKey() {

@@ -125,6 +125,9 @@ class IncidentDiagnosis {
                 && !incidents.isProvider(cause.producer());
         model.addAttribute("why", why).addAttribute("byProducer", byProducer);
         comparison.describe(contract, event, violations, model);
+        if (why.reason() == Reason.DATA_VIOLATES_SCHEMA && !why.name().isEmpty()) {
+            model.addAttribute("schemaFile", why.name());
+        }
         contracts
                 .findDeclaration(contract.id())
                 .ifPresent(declared -> model.addAttribute("fix", Fix.of(declared, event)));

@@ -12,6 +12,7 @@ import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.support.web.Position;
+import dev.eventreceipts.support.web.TextFilter;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -63,7 +64,9 @@ class PayloadComparison {
 
     /** Finds the receipt of the newest event of this type that the consumer has accepted and not filtered. */
     private Optional<StoredReceipt> findLastAccepted(ConsumerContract contract, String type) {
-        return traffic.flushAndFind(new Traffic.Filter(contract.id(), null, null, type, null, null, null)).stream()
+        return traffic
+                .flushAndFind(new Traffic.Filter(contract.id(), null, null, TextFilter.escape(type), null, null, null))
+                .stream()
                 .filter(row -> !row.kind().isOverflow() && !row.kind().filtered())
                 .max(Comparator.comparing(Traffic.Row::last))
                 .flatMap(row -> queries.findNewestOfKind(row.id(), null, Position.END, 1).stream()

@@ -13,6 +13,7 @@ import dev.eventreceipts.operations.incident.RejectionGroupService;
 import dev.eventreceipts.operations.search.EventTypeService;
 import dev.eventreceipts.support.web.OffsetPaging;
 import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.TextFilter;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +101,8 @@ class ProducerPages {
 
     @GetMapping("/console/types")
     String type(@RequestParam String type, Model model) {
-        model.addAttribute("name", type).addAttribute("types", types.find(type));
+        String filter = TextFilter.escape(type);
+        model.addAttribute("name", type).addAttribute("typeFilter", filter).addAttribute("types", types.find(filter));
         return "type";
     }
 

@@ -128,6 +128,8 @@ class ReferenceTests {
                 Pass a page's `next` as the parameter `cursor` to get the next page, and go on until `next` is absent, even if a page is empty.
                 The other lists come in one response.
 
+                The filter `type` means the same on every endpoint: an exact type, or a prefix if it ends in `*`. All other filters of text are exact, except for `q`.
+
                 The status 202 means that the work continues in the background. For a replay or an erasure, `Location` and `href` link to its progress.
                 A decision about many messages changes up to 1,000 at once, and the audit log shows the further steps.
 

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * One rule that an event breaks.
  *
  * @param reason the stable code that clients and operators filter by, such as {@code missing-id}
- * @param detail one sentence for people; says what is allowed, and quotes nothing that a producer sent
+ * @param detail one sentence for people; says what is allowed. If a JSON Schema is violated, it names the schema's file
+ *     and the location in the data
  * @param location a JSON Pointer into the body; absent if the location is unknown
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -220,6 +220,20 @@ public record AcceptedVersion(
         return new Violation(Reason.DATASCHEMA_MISMATCH, detail);
     }
 
+    /** The violation for data that this version's Avro schema cannot decode. */
+    Violation avroMismatch() {
+        String file = Objects.requireNonNull(avro).file();
+        String detail = "The data does not match the Avro schema file %s of version %s.".formatted(file, label());
+        return new Violation(Reason.DATA_VIOLATES_SCHEMA, file, detail);
+    }
+
+    /** The locations of this version's JSON Schema and Avro schema, as far as it has them. */
+    public Stream<String> schemaLocations() {
+        return Stream.concat(
+                Stream.ofNullable(schema).map(JsonSchema::location),
+                Stream.ofNullable(avro).map(AvroSchema::file));
+    }
+
     /** Whether this version's name contains a {@code *}, as in {@code 2026-*}, and so stands for many versions. */
     @JsonIgnore
     public boolean isPattern() {

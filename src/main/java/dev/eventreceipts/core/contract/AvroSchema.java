@@ -92,6 +92,11 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
         }
     }
 
+    /** The path of the file that has the schema itself. */
+    String file() {
+        return (location.isArray() ? location.get(location.size() - 1) : location).asString("");
+    }
+
     /**
      * Decodes data in Avro's binary encoding. Returns null if the data does not match the schema, is nested too deeply,
      * or expands to far more values than it has bytes.

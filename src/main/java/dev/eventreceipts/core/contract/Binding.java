@@ -29,6 +29,14 @@ public interface Binding {
         return null;
     }
 
+    /** The sentence that follows the rejection of a null, for a component of a listener's record. */
+    String NULL_ADVICE = "To accept null, annotate its type with @Nullable, as in @Nullable Long (in Kotlin, Long?)";
+
+    /** Whether a field is a component of the record, so that {@link #NULL_ADVICE} applies to it. */
+    default boolean isComponent(String field) {
+        return false;
+    }
+
     /** A value, and its location in the data. */
     record Found(JsonNode value, JsonPointer place) {}
 

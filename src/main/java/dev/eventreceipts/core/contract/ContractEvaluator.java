@@ -68,8 +68,7 @@ final class ContractEvaluator {
         }
         JsonNode data = accepted.read(event);
         if (data == null) {
-            String detail = "The data do not match the Avro schema of version " + accepted.label() + ".";
-            return reject(Reason.DATA_VIOLATES_SCHEMA, detail);
+            return reject(accepted.avroMismatch());
         }
         Verdict ofConditions = testConditions(conditions, accepted, data);
         if (ofConditions != null) {

@@ -112,4 +112,16 @@ public final class JsonValues {
         return AttributeSyntax.isText(text)
                 || text.codePoints().noneMatch(c -> c == 0 || Character.getType(c) == Character.SURROGATE);
     }
+
+    /** Estimates the length of a value as compact JSON, without writing it. A number counts as one digit. */
+    static long estimateLength(JsonNode value) {
+        long length = 2 + (value.isString() ? value.stringValue().length() : 0);
+        for (String name : value.propertyNames()) {
+            length += 3 + name.length();
+        }
+        for (JsonNode child : value) {
+            length += estimateLength(child);
+        }
+        return length;
+    }
 }

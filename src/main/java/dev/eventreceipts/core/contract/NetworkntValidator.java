@@ -3,19 +3,28 @@ package dev.eventreceipts.core.contract;
 import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.ValidationLimitExceededException;
 import com.networknt.schema.path.NodePath;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.Violation;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Set;
+import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
 /** Validates with the optional dependency {@code json-schema-validator}. */
 final class NetworkntValidator implements JsonSchema.Validator {
 
-    /** Without this limit, a long array of wrong items would make thousands of violations. */
-    static final int MAX_VIOLATIONS = 20;
+    /** The steps that any event may take. A step is the evaluation of one schema or one keyword. */
+    private static final long MIN_STEPS = 1_000_000;
+
+    /** The further steps for each character of the data. A list of small objects in a union of five needs about 3. */
+    private static final long STEPS_PER_CHARACTER = 10;
+
+    private static final String TOO_MUCH_WORK =
+            "The data needs too much work to be checked against %s. It may be valid."
+                    + " Simplify the schema's recursive alternatives, patterns or formats, or ask the producer for smaller events.";
 
     /**
      * The longest JSON Pointer that a violation reports. Longer ones are omitted, because the producer chooses the
@@ -42,45 +51,61 @@ final class NetworkntValidator implements JsonSchema.Validator {
 
     @Override
     public List<Violation> violations(JsonNode data, String consumer, String version) {
-        String name = "the schema of %s for version %s".formatted(consumer, version);
+        String owner = "%s for version %s".formatted(consumer, version);
         if (data.isMissingNode() || !isComputable(data)) {
-            return List.of(violation(
-                    "JSON with numbers of at most %s digits is required by %s".formatted(MAX_DIGITS, name), ""));
+            return reject("JSON with numbers of at most " + MAX_DIGITS + " digits is required by %s.", owner);
         }
+        long allowance = STEPS_PER_CHARACTER * JsonValues.estimateLength(data);
+        var execution = new LimitedExecution(schema, MIN_STEPS + allowance);
+        List<Error> certain = execution.getErrors(); // The errors of an unfinished alternative are in another list.
         try {
-            return ValidationBudget.limit(() -> schema.validate(data)).stream()
-                    .limit(MAX_VIOLATIONS)
-                    .map(error -> violation(
-                            "The data violates %s in %s (%s)".formatted(error.getKeyword(), name, place(error)),
-                            location(error)))
-                    .toList();
-        } catch (ValidationBudget.ExceededException e) {
-            return List.of(
-                    violation("The data needs too much work for the patterns, formats or references in " + name, ""));
+            ValidationBudget.limit(allowance, () -> schema.validate(execution, data));
+        } catch (ValidationBudget.ExceededException | ValidationLimitExceededException e) {
+            if (certain.isEmpty()) {
+                return reject(TOO_MUCH_WORK, owner);
+            }
         } catch (StackOverflowError e) { // a circular reference
-            return List.of(violation("References cannot be followed in " + name, ""));
+            return reject("References cannot be followed in %s.", owner);
         } catch (RuntimeException e) { // An error in the library must not fail the other events of a batch.
-            return List.of(violation("The data cannot be checked against " + name, ""));
+            return reject("The data cannot be checked against %s.", owner);
         }
+        return certain.stream()
+                .limit(LimitedExecution.MAX_ERRORS)
+                .map(error -> toViolation(error, owner))
+                .toList();
     }
 
-    private static Violation violation(String detail, String location) {
-        return new Violation(Reason.DATA_VIOLATES_SCHEMA, detail + ".").at(location);
+    /** @param format a text in which {@code %s} stands for the schema */
+    private List<Violation> reject(String format, String owner) {
+        String file = schema.getSchemaLocation().getAbsoluteIri().toString();
+        return List.of(new Violation(Reason.DATA_VIOLATES_SCHEMA, file, format.formatted(describe(file, owner)), ""));
     }
 
-    /** The keyword's location in the schema, and the member that it requires. Contains no text from the event. */
-    private String place(Error error) {
-        SchemaLocation at = error.getSchemaLocation();
-        boolean isSameFile =
-                at.getAbsoluteIri().equals(schema.getSchemaLocation().getAbsoluteIri());
-        String place = (isSameFile ? "" : at.getAbsoluteIri()) + "#" + at.getFragment();
-        return error.getKeyword().equals("required") ? place + ": " + error.getProperty() : place;
+    /** Names the file that contains the violated keyword, which may be one that the contract's schema refers to. */
+    private static Violation toViolation(Error error, String owner) {
+        SchemaLocation keyword = error.getSchemaLocation();
+        String file = keyword.getAbsoluteIri().toString();
+        String required = error.getKeyword().equals("required") ? ": " + error.getProperty() : "";
+        String detail = "The data violates %s in %s (#%s%s)."
+                .formatted(error.getKeyword(), describe(file, owner), keyword.getFragment(), required);
+        return new Violation(Reason.DATA_VIOLATES_SCHEMA, file, detail).quotingLocation(location(error));
+    }
+
+    private static String describe(String file, String owner) {
+        return "the schema file %s of %s".formatted(file, owner);
     }
 
     private static String location(Error error) {
         NodePath path = error.getInstanceLocation();
-        String location =
-                (FORBIDDING.contains(error.getKeyword()) ? path.append(error.getProperty()) : path).toString();
+        // The library's own text of a path is not a JSON Pointer, because it escapes line breaks.
+        JsonPointer pointer = JsonPointer.empty();
+        for (int i = 0; i < path.getNameCount(); i++) {
+            pointer = pointer.appendProperty(path.getName(i));
+        }
+        if (FORBIDDING.contains(error.getKeyword())) {
+            pointer = pointer.appendProperty(error.getProperty());
+        }
+        String location = pointer.toString();
         return location.length() <= MAX_LOCATION_LENGTH && JsonValues.isStorable(location) ? location : "";
     }
 

@@ -168,6 +168,9 @@ final class ProjectionBuilder {
         if (pointer.matches() && !field.type().includes(given)) {
             hint = ", but " + DataForm.describe(given);
         }
+        if (given.isNull() && part.binding() != null && part.binding().isComponent(field.name())) {
+            hint += ". " + Binding.NULL_ADVICE;
+        }
         reject(Reason.INVALID_DATA_FIELD, field, pointer, "must be " + expectation + hint);
     }
 

@@ -1,7 +1,6 @@
 package dev.eventreceipts.core.contract;
 
 import com.networknt.schema.AbsoluteIri;
-import com.networknt.schema.Error;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaContext;
@@ -20,10 +19,10 @@ import dev.eventreceipts.core.contract.SchemaFile.Reference;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonPointer;
@@ -35,8 +34,8 @@ import tools.jackson.databind.JsonNode;
  */
 final class SchemaCompiler {
 
-    /** Following a reference has a cost, because recursive alternatives double the work at each level of the data. */
-    private static final int STEPS_PER_REFERENCE = 10;
+    /** The members of a schema that may be objects, although they validate nothing. */
+    private static final Pattern ANNOTATION = Pattern.compile("default|examples?|externalDocs|xml|x-.*");
 
     private record Target(Part part, SchemaDraft draft) {}
 
@@ -61,20 +60,32 @@ final class SchemaCompiler {
 
     /** @throws InvalidContractException if the schema, or one that it refers to, cannot be used */
     static Schema compile(Part root, SchemaResolver resolver) {
-        JsonNode node = root.node();
-        if (root.file().isApiDescription()
-                && node.valueStream().anyMatch(JsonNode::isObject)
-                && Stream.of(KeywordType.values())
-                        .noneMatch(keyword -> keyword != KeywordType.ID && node.has(keyword.getValue()))) {
-            throw root.invalid("this part of an API description is not a schema, and would accept any data. Select a"
-                    + " schema, such as #/components/schemas/Order or #/components/messages/OrderPaid/payload");
-        }
+        requireSchema(root, root);
         var compiler = new SchemaCompiler();
         Schema schema = compiler.compilePart(root, SchemaDraft.DRAFT_2020);
         while (!compiler.unlinked.isEmpty()) {
             compiler.unlinked.remove().link(resolver);
         }
         return schema;
+    }
+
+    /**
+     * Refuses a message, a response or a similar part of an API description, which has nested objects but no keyword.
+     *
+     * @param from where the part is selected. An API description may keep such a part in a file of its own
+     */
+    private static void requireSchema(Part part, Part from) {
+        JsonNode node = part.node();
+        boolean hasKeyword = Stream.of(KeywordType.values())
+                .anyMatch(keyword -> keyword != KeywordType.ID && node.has(keyword.getValue()));
+        boolean hasOtherObjects = node.isArray()
+                || node.propertyStream()
+                        .anyMatch(member -> member.getValue().isObject()
+                                && !ANNOTATION.matcher(member.getKey()).matches());
+        if ((part.file().isApiDescription() || from.file().isApiDescription()) && hasOtherObjects && !hasKeyword) {
+            throw part.invalid("this part of an API description is not a schema, and would accept any data. Select a"
+                    + " schema, such as #/components/schemas/Order or #/components/messages/OrderPaid/payload");
+        }
     }
 
     /** @param inherited the draft of the referring schema, which applies if the file declares none */
@@ -161,20 +172,15 @@ final class SchemaCompiler {
                 throw place.invalid("a reference must be text. In YAML, put it in quotes, because # starts a comment");
             }
             Part part = resolver.resolve(place, reference);
+            requireSchema(part, place);
             target = compilePart(part, draft);
             isDynamic = !getKeyword().equals("$ref") && part.equals(findDynamicAnchor(part));
         }
 
         @Override
         public void validate(ExecutionContext execution, JsonNode value, JsonNode root, NodePath path) {
-            ValidationBudget.spend(STEPS_PER_REFERENCE);
-            int limit = execution.getErrors().size() + NetworkntValidator.MAX_VIOLATIONS;
             Objects.requireNonNull(isDynamic ? findOutermost(execution) : target)
                     .validate(execution, value, root, path);
-            List<Error> errors = execution.getErrors();
-            if (errors.size() > limit) { // They would never be reported, but could fill the memory.
-                errors.subList(limit, errors.size()).clear();
-            }
         }
 
         /** Finds the first resource on the way here that has the dynamic anchor (Core 2020-12, section 8.2.3.2). */

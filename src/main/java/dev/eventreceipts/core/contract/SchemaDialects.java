@@ -54,6 +54,18 @@ final class SchemaDialects {
     private static final List<String> NOT_VALIDATING =
             List.of("definitions", "$defs", "contentEncoding", "contentMediaType");
 
+    /** The keywords that may visit each member, item or character of a value within one of the library's steps. */
+    private static final List<String> SCANNING = List.of(
+            "additionalProperties",
+            "patternProperties",
+            "unevaluatedProperties",
+            "items",
+            "additionalItems",
+            "unevaluatedItems",
+            "uniqueItems",
+            "minLength",
+            "maxLength");
+
     private static final Pattern TOP_LEVEL_DOMAIN = Pattern.compile("\\.[a-zA-Z][a-zA-Z0-9]*\\z");
 
     private SchemaDialects() {}
@@ -81,6 +93,11 @@ final class SchemaDialects {
                         .filter(keyword -> standard.getKeywords().containsKey(keyword.getValue()))
                         .toList())
                 .keywords(keywords -> {
+                    standard.getKeywords().forEach((name, keyword) -> {
+                        if (SCANNING.contains(name)) {
+                            keywords.put(name, withBudget(keywords.getOrDefault(name, keyword)));
+                        }
+                    });
                     if (draft == SchemaDraft.OPENAPI_3_0) {
                         List.of("type", "enum", "allOf", "anyOf", "oneOf")
                                 .forEach(name -> keywords.computeIfPresent(name, (key, keyword) -> orNull(keyword)));
@@ -94,6 +111,29 @@ final class SchemaDialects {
     private static void limitFormats(Map<String, Format> formats) {
         formats.keySet().removeIf(name -> !SHORT_FORMATS.contains(name) && !LONG_FORMATS.contains(name));
         formats.replaceAll((name, format) -> new LimitedFormat(format));
+    }
+
+    /** Charges the size of each value that a keyword checks to the {@link ValidationBudget}. */
+    private static Keyword withBudget(Keyword keyword) {
+        return new AbstractKeyword(keyword.getValue()) {
+            @Override
+            public KeywordValidator newValidator(
+                    SchemaLocation location, JsonNode declared, Schema parent, SchemaContext context) throws Exception {
+                KeywordValidator validator = keyword.newValidator(location, declared, parent, context);
+                boolean readsNestedValues = keyword == EqualityKeyword.UNIQUE_ITEMS;
+                return new AbstractKeywordValidator(this, declared, location) {
+                    @Override
+                    public void validate(ExecutionContext execution, JsonNode value, JsonNode root, NodePath path) {
+                        if (value.isString()) {
+                            ValidationBudget.spendOnLinearScan(value.stringValue());
+                        } else {
+                            ValidationBudget.spend(readsNestedValues ? JsonValues.estimateLength(value) : value.size());
+                        }
+                        validator.validate(execution, value, root, path);
+                    }
+                };
+            }
+        };
     }
 
     /** Lets null pass a keyword that has {@code nullable: true} beside it. */

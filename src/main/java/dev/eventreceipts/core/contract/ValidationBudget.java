@@ -1,16 +1,16 @@
 package dev.eventreceipts.core.contract;
 
 import com.networknt.schema.SchemaException;
-import java.util.function.Supplier;
 
 /**
- * Limits the work of validating one event against one schema. It counts steps instead of time, so that all instances
- * reach the same verdict. It belongs to the thread, because the library passes no context to a pattern.
+ * Limits the work that the library counts as a single step, such as matching a pattern or checking a format. It counts
+ * steps instead of time, so that all instances reach the same verdict. It belongs to the thread, because the library
+ * passes no context to a pattern.
  */
 final class ValidationBudget {
 
-    /** One step is one character that Java's regex engine reads. */
-    private static final int MAX_STEPS = 10_000_000;
+    /** The steps that any event may take. One step is one character that Java's regex engine reads. */
+    private static final int MIN_STEPS = 10_000_000;
 
     private static final ThreadLocal<ValidationBudget> CURRENT = new ThreadLocal<>();
 
@@ -25,14 +25,17 @@ final class ValidationBudget {
         }
     }
 
-    private long remaining = MAX_STEPS;
+    private long remaining;
 
-    private ValidationBudget() {}
+    private ValidationBudget(long steps) {
+        remaining = steps;
+    }
 
-    static <T> T limit(Supplier<T> validation) {
-        CURRENT.set(new ValidationBudget());
+    /** @param allowance the further steps that the size of the data justifies */
+    static void limit(long allowance, Runnable validation) {
+        CURRENT.set(new ValidationBudget(MIN_STEPS + allowance));
         try {
-            return validation.get();
+            validation.run();
         } finally {
             CURRENT.remove();
         }

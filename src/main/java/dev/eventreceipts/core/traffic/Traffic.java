@@ -2,6 +2,7 @@ package dev.eventreceipts.core.traffic;
 
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.support.web.Position;
+import dev.eventreceipts.support.web.TextFilter;
 import java.sql.Array;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -40,6 +41,7 @@ public class Traffic {
     /**
      * Selects receipts. A component that is null matches all.
      *
+     * @param type a {@link TextFilter}
      * @param schemaVersion the contract's integer, or the producer's name for the version
      * @param from recorded at this time or later
      * @param to recorded before this time
@@ -87,7 +89,8 @@ public class Traffic {
         var firstMonth = ReceiptKind.periodOf(Objects.requireNonNullElse(filter.from, Instant.EPOCH));
         var lastMonth = ReceiptKind.periodOf(Position.END.before(filter.to).time());
         String tenantSources = filter.source == null ? null : ReceiptKind.forAllTenants(filter.source);
-        return jdbc.sql("""
+        TextFilter types = TextFilter.parse(filter.type);
+        List<Row> rows = jdbc.sql("""
                         select id, greatest(events, 1), first_at, last_at, %s from event_receipts_traffic t
                         where period between ? and ? and consumer = coalesce(?, consumer)
                             and (source = '' or producer is not distinct from coalesce(?, producer)
@@ -97,7 +100,7 @@ public class Traffic {
                         order by period desc, events desc, id""".formatted(ReceiptKind.COLUMNS, usage.hasReceiptsSql("t.id")))
                 .params(firstMonth, lastMonth)
                 .params(Arrays.asList(filter.consumer, filter.producer, filter.source, tenantSources))
-                .params(Arrays.asList(ReceiptKind.OTHER_SOURCES, filter.type, filter.schemaVersion))
+                .params(Arrays.asList(ReceiptKind.OTHER_SOURCES, types.exact(), filter.schemaVersion))
                 .query((row, number) -> new Row(
                         row.getLong(1),
                         ReceiptKind.fromRow(row, number),
@@ -105,6 +108,10 @@ public class Traffic {
                         row.getTimestamp(3).toInstant(),
                         row.getTimestamp(4).toInstant()))
                 .list();
+        return rows.stream()
+                .filter(row ->
+                        row.kind().isOverflow() || types.matches(row.kind().type()))
+                .toList();
     }
 
     /**

@@ -19,6 +19,7 @@ import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.Position;
 import dev.eventreceipts.support.web.Search;
+import dev.eventreceipts.support.web.TextFilter;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.HashSet;
@@ -176,6 +177,9 @@ class CompatibilityCheck {
     /**
      * Which events to try a contract on.
      *
+     * @param type the event's type, or a prefix such as {@code invoice.*}; write {@code \*} for a type that itself ends
+     *     in an asterisk
+     * @param schemaVersion the schema version that the event names
      * @param from recorded or first rejected at this time or later
      * @param to recorded or first rejected before this time
      */
@@ -188,7 +192,7 @@ class CompatibilityCheck {
 
         private boolean matches(StoredReceipt receipt) {
             return (source == null || source.equals(receipt.event().source()))
-                    && (type == null || type.equals(receipt.event().type()))
+                    && TextFilter.parse(type).matches(receipt.event().type())
                     && (schemaVersion == null
                             || schemaVersion.equals(receipt.version())
                             || schemaVersion.equals(Long.toString(receipt.schemaVersion())))
@@ -199,7 +203,7 @@ class CompatibilityCheck {
         private Specification<Rejection> rejections() {
             return Specification.allOf(
                     Rejection.hasSource(source),
-                    Conditions.equal("type", type),
+                    TextFilter.parse(type).toCondition("type"),
                     Conditions.equal("schemaVersion", schemaVersion),
                     Conditions.between("firstSeenAt", from, to));
         }

@@ -150,10 +150,14 @@ class IncidentLog {
                 .collect(Collectors.joining(" "));
     }
 
-    /** Names the file or the method that has rejected an event; empty if no contract has rejected it. */
+    /**
+     * Names the file or the method that has rejected an event. Returns an empty string if no contract has rejected it,
+     * or if a schema has, because the violation then names the schema's file.
+     */
     private String describeOrigin(Rejection rejection) {
         String consumer = rejection.consumer();
-        if (consumer == null || Reason.fromCode(rejection.reason()) == Reason.IDENTITY_CONFLICT) {
+        Reason reason = Reason.fromCode(rejection.reason());
+        if (consumer == null || reason == Reason.IDENTITY_CONFLICT || reason == Reason.DATA_VIOLATES_SCHEMA) {
             return "";
         }
         Declaration declared = contracts.findDeclaration(consumer).orElse(null);

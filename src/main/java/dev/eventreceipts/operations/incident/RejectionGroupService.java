@@ -2,6 +2,7 @@ package dev.eventreceipts.operations.incident;
 
 import dev.eventreceipts.core.cloudevent.OwnEvents;
 import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.detection.IncidentDetector;
@@ -169,9 +170,29 @@ public class RejectionGroupService implements IncidentDetector {
                 title(plain),
                 isTooLarge
                         ? "Raise event-receipts.max-event-size, and let the provider send the webhooks again."
-                        : "Rejected events of %s so far: %s.".formatted(types, count),
+                        : "Rejected events of %s so far: %s.%s".formatted(types, count, nameSchemas(cause)),
                 count,
                 clock.instant());
+    }
+
+    /** A sentence that names the schema that the events violate; empty if they have another reason. */
+    private String nameSchemas(RejectionCause cause) {
+        String consumer = cause.consumer();
+        String type = cause.type();
+        if (consumer == null || type == null || !cause.reason().equals(Reason.DATA_VIOLATES_SCHEMA.code())) {
+            return "";
+        }
+        List<AcceptedVersion> versions = contracts
+                .freshIfAvailable()
+                .find(consumer)
+                .map(contract -> contract.acceptedVersions(type))
+                .orElse(List.of());
+        List<AcceptedVersion> named = versions.stream()
+                .filter(version -> version.nameOrNumber().equals(cause.schemaVersion()))
+                .toList();
+        String locations = (named.isEmpty() ? versions : named)
+                .stream().flatMap(AcceptedVersion::schemaLocations).distinct().collect(Collectors.joining(" or "));
+        return locations.isEmpty() ? "" : " The schema is " + locations + ".";
     }
 
     private @Nullable String plain(@Nullable String name, @Nullable String producer) {

@@ -96,7 +96,7 @@ public class DismissalService implements JobKind<RejectionFilter> {
                 filter.consumer(),
                 filter.producer(),
                 filter.schemaVersion(),
-                filter.type());
+                filter.exactType());
         // Report the dismissal to UnhandledTypePolicy only if it concerns an incident. The report means that the type
         // may stay without a subscriber. An operator who only dismisses old events that were never an incident has not
         // agreed to that, and the type may have gained and lost a subscriber since.

@@ -11,6 +11,7 @@ import dev.eventreceipts.operations.search.RejectionFilter;
 import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.Position;
 import dev.eventreceipts.support.web.ProblemType;
+import dev.eventreceipts.support.web.TextFilter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -61,7 +62,9 @@ public record Selection(
      * recorded only for other consumers.
      *
      * @param consumer the id of an active contract
-     * @param schemaVersion the event's schema version
+     * @param type the event's type, or a prefix such as {@code invoice.*}; write {@code \*} for a type that itself ends
+     *     in an asterisk
+     * @param schemaVersion the schema version that the event names
      * @param from first delivered at this time or later
      * @param to first delivered before this time
      */
@@ -116,7 +119,9 @@ public record Selection(
 
         private <T> Specification<T> hasSourceAndType(ConsumerContract contract) {
             return Specification.allOf(
-                    isSubscribedBy(contract), Conditions.equal("source", source), Conditions.equal("type", type));
+                    isSubscribedBy(contract),
+                    Conditions.equal("source", source),
+                    TextFilter.parse(type).toCondition("type"));
         }
 
         /**

@@ -90,7 +90,6 @@ public class EventSearch {
                         filter.toRejectionFilter(details),
                         outcome,
                         filter.findTerm().orElse(null))
-                .where(Conditions.startsWith("type", filter.typePrefix()))
                 .where(Conditions.between("firstSeenAt", filter.receivedFrom(), filter.receivedTo()))
                 .where(wantsResolved ? Specification.unrestricted() : Specification.not(isResolved))
                 .read(paging)

@@ -12,6 +12,7 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.core.traffic.Traffic.Row;
+import dev.eventreceipts.support.web.TextFilter;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -86,11 +87,12 @@ public class EventTypeService {
     /**
      * Lists the event types with their senders and consumers.
      *
-     * @param type null for all types that were accepted, or were rejected although a consumer subscribes to them
+     * @param type a {@link TextFilter}; null for all types that were accepted, or were rejected although a consumer
+     *     subscribes to them
      */
     public List<EventType> find(@Nullable String type) {
         Map<String, List<SourceCount>> rejected = rejections.countBySource().stream()
-                .filter(group -> type == null || group.type().equals(type))
+                .filter(group -> TextFilter.parse(type).matches(group.type()))
                 .collect(groupingBy(SourceCount::type));
         Map<String, List<Row>> types = rowsByType(null, type);
         rejected.keySet().stream()

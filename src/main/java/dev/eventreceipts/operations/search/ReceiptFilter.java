@@ -6,6 +6,7 @@ import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.support.web.Conditions;
+import dev.eventreceipts.support.web.TextFilter;
 import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.persistence.criteria.Expression;
 import jakarta.persistence.criteria.Path;
@@ -23,7 +24,8 @@ import tools.jackson.databind.node.StringNode;
  * @param outcome {@code delivered}, {@code pending}, {@code retrying}, {@code failed}, {@code uncertain},
  *     {@code dismissed}, {@code superseded}, {@code recorded} or {@code filtered}
  * @param id the event's id
- * @param type the event's type; one that ends in {@code *} is a prefix
+ * @param type the event's type, or a prefix such as {@code invoice.*}; write {@code \*} for a type that itself ends in
+ *     an asterisk
  * @param schemaVersion the number that the contract gives to the schema version
  * @param schemaVersionName the producer's name for the schema version
  * @param filtered whether the consumer has filtered the event
@@ -110,7 +112,7 @@ public record ReceiptFilter(
     /** The part of this filter that the traffic statistics can answer. It selects {@link ReceiptKind}s. */
     Traffic.Filter kinds() {
         String version = Objects.toString(schemaVersion, schemaVersionName);
-        return new Traffic.Filter(consumer, producer, source, exactType(), version, from, to);
+        return new Traffic.Filter(consumer, producer, source, type, version, from, to);
     }
 
     /**
@@ -122,8 +124,7 @@ public record ReceiptFilter(
     Specification<StoredReceipt> conditionsWithoutTimes() {
         return Specification.allOf(
                 RecordedEvent.isAbout("event.", source, id),
-                Conditions.equal("event.type", exactType()),
-                Conditions.startsWith("event.type", typePrefix()),
+                TextFilter.parse(type).toCondition("event.type"),
                 Conditions.equal("event.subject", subject),
                 Conditions.equal("event.producer", producer),
                 Conditions.equal("consumer", consumer),
@@ -143,15 +144,6 @@ public record ReceiptFilter(
         return Optional.ofNullable(q).map(SearchTerm::new);
     }
 
-    @Nullable
-    String typePrefix() {
-        return type != null && type.endsWith("*") ? type.substring(0, type.length() - 1) : null;
-    }
-
-    private @Nullable String exactType() {
-        return typePrefix() == null ? type : null;
-    }
-
     /** The same filter for rejections, as far as a {@link RejectionFilter} can express it. */
     RejectionFilter toRejectionFilter(EventSearch.RejectionCriteria details) {
         String version = Objects.toString(schemaVersion, schemaVersionName);
@@ -163,7 +155,7 @@ public record ReceiptFilter(
                 producer,
                 source,
                 id,
-                exactType(),
+                type,
                 subject,
                 version,
                 from,
@@ -194,13 +186,11 @@ public record ReceiptFilter(
 
     /**
      * Whether receipts of this {@link ReceiptKind} can match the conditions that {@link #kinds} cannot express:
-     * {@code filtered}, the outcome and a type prefix.
+     * {@code filtered} and the outcome.
      */
     boolean allows(ReceiptKind kind) {
-        String prefix = typePrefix();
         return (filtered == null || filtered == kind.filtered())
-                && findOutcome().stream().allMatch(wanted -> (wanted == EventOutcome.FILTERED) == kind.filtered())
-                && (prefix == null || kind.isOverflow() || kind.type().startsWith(prefix));
+                && findOutcome().stream().allMatch(wanted -> (wanted == EventOutcome.FILTERED) == kind.filtered());
     }
 
     /** The table {@code event} stores the version's name as a JSON string. */

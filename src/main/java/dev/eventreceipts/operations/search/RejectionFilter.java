@@ -6,6 +6,7 @@ import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.ProblemType;
+import dev.eventreceipts.support.web.TextFilter;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.util.Objects;
@@ -20,6 +21,8 @@ import org.springframework.data.jpa.domain.Specification;
  * @param state {@code rejected} or {@code contract-update-required}
  * @param resolution {@code open}, {@code resolved} or {@code dismissed}
  * @param id the event's id
+ * @param type the event's type, or a prefix such as {@code invoice.*}; write {@code \*} for a type that itself ends in
+ *     an asterisk
  * @param schemaVersion the schema version that the event names
  * @param from first seen at this time or later
  * @param to first seen before this time
@@ -58,12 +61,18 @@ public record RejectionFilter(
 
     /**
      * Narrows this filter to the rejections of one incident. An empty string matches the rejections that lack the
-     * attribute.
+     * attribute. The type is never a prefix.
      */
     public RejectionFilter withCause(
             String reason, String consumer, String producer, @Nullable String type, String schemaVersion) {
+        String onlyType = TextFilter.escape(type);
         return new RejectionFilter(
-                state, resolution, reason, consumer, producer, source, id, type, subject, schemaVersion, from, to);
+                state, resolution, reason, consumer, producer, source, id, onlyType, subject, schemaVersion, from, to);
+    }
+
+    /** The only type that this filter matches; null if it has no type, or a prefix. */
+    public @Nullable String exactType() {
+        return TextFilter.parse(type).exact();
     }
 
     /** The matching rejections that are neither resolved nor dismissed. */
@@ -78,7 +87,7 @@ public record RejectionFilter(
     }
 
     boolean isAboutOneCause() {
-        return reason != null && consumer != null && producer != null && schemaVersion != null && type != null;
+        return reason != null && consumer != null && producer != null && schemaVersion != null && exactType() != null;
     }
 
     boolean hasOnlyTimes() {
@@ -116,13 +125,13 @@ public record RejectionFilter(
 
     private Specification<Rejection> cause() {
         if (isAboutOneCause()) {
-            return Conditions.equal("cause", Rejection.hash(reason, consumer, producer, schemaVersion, type));
+            return Conditions.equal("cause", Rejection.hash(reason, consumer, producer, schemaVersion, exactType()));
         }
         return Specification.allOf(
                 Conditions.equal("reason", reason),
                 Conditions.equal("consumer", consumer),
                 Conditions.equal("producer", producer),
                 Conditions.equal("schemaVersion", schemaVersion),
-                Conditions.equal("type", type));
+                TextFilter.parse(type).toCondition("type"));
     }
 }

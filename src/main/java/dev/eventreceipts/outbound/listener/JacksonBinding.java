@@ -101,6 +101,11 @@ final class JacksonBinding implements Binding {
     }
 
     @Override
+    public boolean isComponent(String field) {
+        return shape.findProperty(each -> each.name().equals(field)).isPresent();
+    }
+
+    @Override
     public Result bind(Map<String, Found> fields, JsonNode data) {
         var location = new Location(consumer, data, fields, object);
         JsonNode json = data.at(object);
@@ -195,7 +200,7 @@ final class JacksonBinding implements Binding {
         } else if (at.json().isMissingNode()) {
             at.location().reportMissing();
         } else if (at.json().isNull()) {
-            at.location().reportInvalid("a value other than null");
+            at.location().reportNull();
         } else if (failure instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null) {
             at.location().reportInvalid("a valid " + mismatch.getTargetType().getSimpleName());
         } else {

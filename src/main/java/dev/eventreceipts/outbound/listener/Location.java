@@ -2,6 +2,7 @@ package dev.eventreceipts.outbound.listener;
 
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.Violation;
+import dev.eventreceipts.core.contract.Binding;
 import dev.eventreceipts.core.contract.Binding.Found;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -123,6 +124,10 @@ final class Location {
 
     void reportMissing() {
         report(Reason.MISSING_DATA_FIELD, name(), "is absent and has no default");
+    }
+
+    void reportNull() {
+        reportInvalid("a value other than null" + (field.isEmpty() ? "" : ". " + Binding.NULL_ADVICE));
     }
 
     void reportTooManyCopies() {

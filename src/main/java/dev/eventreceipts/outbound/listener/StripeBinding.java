@@ -150,6 +150,11 @@ final class StripeBinding implements Binding {
     }
 
     @Override
+    public boolean isComponent(String field) {
+        return recordBinding != null && recordBinding.isComponent(field);
+    }
+
+    @Override
     public Result bind(Map<String, Found> fields, JsonNode data) {
         return recordBinding != null
                 ? recordBinding.bind(fields, data)

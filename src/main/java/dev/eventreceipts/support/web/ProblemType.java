@@ -39,7 +39,7 @@ public enum ProblemType {
     MISSING_DATA_FIELD(422, "A field that the consumer reads is missing"),
     /** Correct the field's type or its allowed values, or ask the producer to correct the event. */
     INVALID_DATA_FIELD(422, "A field does not match the contract"),
-    /** Correct the JSON Schema or the Avro schema, or ask the producer to correct the event. */
+    /** Correct the schema file that the message names, or ask the producer to correct the event. */
     DATA_VIOLATES_SCHEMA(422, "The data violates the schema of its version"),
     /** Choose an ordering key that every event has. */
     MISSING_KEY(422, "The ordering key is missing"),

@@ -3,7 +3,6 @@ package dev.eventreceipts.core.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.Violation;
 import java.math.BigInteger;
 import java.util.List;
@@ -31,16 +30,29 @@ class JsonSchemaTests {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {"lines":[{"price":1},{"price":1.0}]} |            |
-            {"lines":[{"price":1},{}]}            | /lines/1   | The data violates required in the schema of orders@1 for version 1 (#/$defs/line/required: price).
-            {"lines":[{"price":-1}]}              | /lines/0/price | The data violates minimum in the schema of orders@1 for version 1 (#/$defs/line/properties/price/minimum).
-            {"lines":[{"price":"secret"}]}        | /lines/0/price | The data violates type in the schema of orders@1 for version 1 (#/$defs/line/properties/price/type).
+            {"lines":[{"price":1},{}]}            | /lines/1   | The data violates required in the schema file order.json of orders@1 for version 1 (#/$defs/line/required: price).
+            {"lines":[{"price":-1}]}              | /lines/0/price | The data violates minimum in the schema file order.json of orders@1 for version 1 (#/$defs/line/properties/price/minimum).
+            {"lines":[{"price":"secret"}]}        | /lines/0/price | The data violates type in the schema file order.json of orders@1 for version 1 (#/$defs/line/properties/price/type).
             """)
     void violationNamesThePlaceInDataAndSchemaButNoValue(String data, String location, String detail) {
-        assertThat(violations(LINES, data))
-                .isEqualTo(
-                        detail == null
-                                ? List.of()
-                                : List.of(new Violation(Reason.DATA_VIOLATES_SCHEMA, detail).at(location)));
+        List<Violation> violations = violations(LINES, data);
+
+        assertThat(violations).hasSize(detail == null ? 0 : 1).allSatisfy(violation -> {
+            assertThat(violation.code()).isEqualTo("data-violates-schema");
+            assertThat(violation.location()).isEqualTo(location);
+            assertThat(violation.detail()).isEqualTo(detail + " The violating value is at \"" + location + "\".");
+            assertThat(violation.detailForLog()).isEqualTo(detail);
+        });
+    }
+
+    @Test
+    void nameOfAMemberIsEscapedAndNeverLogged() {
+        String name = "a\\u000a\\u202e\\u0022 violates @X: b";
+        Violation violation = violations("{\"additionalProperties\":false}", "{\"" + name + "\":1}")
+                .get(0);
+
+        assertThat(violation.detail()).endsWith(" The violating value is at \"/" + name + "\".");
+        assertThat(violation.toView().toViolation().detailForLog()).endsWith("(#/additionalProperties).");
     }
 
     @Test
@@ -96,7 +108,7 @@ class JsonSchemaTests {
         assertThat(violations("{\"multipleOf\":0.01,\"minimum\":0,\"uniqueItems\":true}", number))
                 .extracting(Violation::detail)
                 .containsExactly(
-                        "JSON with numbers of at most 1000 digits is required by the schema of orders@1 for version 1.");
+                        "JSON with numbers of at most 1000 digits is required by the schema file order.json of orders@1 for version 1.");
     }
 
     @ParameterizedTest
@@ -131,7 +143,8 @@ class JsonSchemaTests {
     void referenceThatCannotBeFollowedIsAViolation(String schema) {
         assertThat(violations(schema, "{\"a\":1}"))
                 .extracting(Violation::detail)
-                .containsExactly("References cannot be followed in the schema of orders@1 for version 1.");
+                .containsExactly(
+                        "References cannot be followed in the schema file order.json of orders@1 for version 1.");
     }
 
     @ParameterizedTest
@@ -165,7 +178,7 @@ class JsonSchemaTests {
         assertThat(violations(schema, "[%s,%s]".formatted(String.join(",", items), items.get(7))))
                 .extracting(Violation::detail)
                 .containsExactly(
-                        "The data violates uniqueItems in the schema of orders@1 for version 1 (#/uniqueItems).");
+                        "The data violates uniqueItems in the schema file order.json of orders@1 for version 1 (#/uniqueItems).");
     }
 
     @ParameterizedTest
@@ -273,9 +286,29 @@ class JsonSchemaTests {
     @Test
     void longValueIsNotMatchedAgainAndAgain() {
         String schema = """
-                {"pattern": "^b", "allOf": [{"items": {"$ref": "#"}}, {"items": {"$ref": "#"}}]}""";
+                {"pattern": "^a", "allOf": [{"items": {"$ref": "#"}}, {"items": {"$ref": "#"}}]}""";
 
         assertTooMuchWork(schema, "[".repeat(12) + '"' + "a".repeat(50_000) + '"' + "]".repeat(12));
+    }
+
+    /** Each alternative would read the whole value again, in what the library counts as one step. */
+    @ParameterizedTest
+    @ValueSource(strings = {"additionalProperties", "minLength", "maxLength", "uniqueItems"})
+    void largeValueIsNotScannedAgainAndAgain(String keyword) {
+        String members =
+                IntStream.range(0, 20_000).mapToObj("\"m%s\":1"::formatted).collect(Collectors.joining(",", "{", "}"));
+        String schema = """
+                {"%s": %s, "allOf": [{"items": {"$ref": "#"}}, {"items": {"$ref": "#"}}]}""";
+        String nested = "[".repeat(12) + "%s" + "]".repeat(12);
+
+        switch (keyword) {
+            case "additionalProperties", "uniqueItems" ->
+                assertTooMuchWork(schema.formatted(keyword, true), nested.formatted(members));
+            default ->
+                assertTooMuchWork(
+                        schema.formatted(keyword, keyword.equals("minLength") ? 1 : 1_000_000),
+                        nested.formatted('"' + "€".repeat(200_000) + '"'));
+        }
     }
 
     private static void assertTooMuchWork(String schema, String data) {

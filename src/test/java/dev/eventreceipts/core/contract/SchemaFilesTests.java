@@ -82,7 +82,8 @@ class SchemaFilesTests {
     void violationNamesTheReferencedFile() {
         JsonSchema schema = load("a.yaml", Map.of("a.yaml", "$ref: n.yaml", "n.yaml", "minimum: 2"));
 
-        assertThat(violations(schema, "1").get(0).detail()).endsWith("(n.yaml#/minimum).");
+        assertThat(violations(schema, "1").get(0).detail())
+                .endsWith("the schema file n.yaml of orders@1 for version 1 (#/minimum).");
     }
 
     @ParameterizedTest
@@ -127,6 +128,43 @@ class SchemaFilesTests {
     @CsvSource({"api.yaml", "api.yaml#/components/messages/Paid"})
     void partOfAnApiDescriptionMustBeASchema(String location) {
         assertRefused(location, Map.of("api.yaml", ASYNC_API), location + ": this part of an API description is not");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {$ref: 'async.yaml#/components/messages/Paid'}                   | async.yaml#/components/messages/Paid
+            {$ref: 'async.yaml#/channels/orders/messages/Paid', title: Paid} | async.yaml#/components/messages/Paid
+            {oneOf: [$ref: 'async.yaml#/components/messages/Paid']}          | async.yaml#/components/messages/Paid
+            {$ref: 'async.yaml#/components/messages/Sent'}                   | sent.yaml
+            {$ref: async.yaml}                                               | async.yaml
+            {items: {$ref: 'open.yaml#/components/responses/Order'}}         | open.yaml#/components/responses/Order
+            """)
+    void referenceMustLeadToASchema(String schema, String target) {
+        var files =
+                Map.of("a.yaml", schema, "sent.yaml", "payload: {type: integer}", "async.yaml", """
+                asyncapi: 3.0.0
+                channels: { orders: { messages: { Paid: { $ref: '#/components/messages/Paid' } } } }
+                components: { messages: { Paid: { payload: { type: integer } }, Sent: { $ref: sent.yaml } } }
+                """, "open.yaml", """
+                openapi: 3.1.0
+                components: { responses: { Order: { content: { application/json: { schema: { type: integer } } } } } }
+                """);
+
+        assertRefused("a.yaml", files, target + ": this part of an API description is not a schema");
+    }
+
+    @Test
+    void schemaOfAnApiDescriptionMayHaveOnlyAnnotations() {
+        var files = Map.of("api.yaml", """
+                openapi: 3.1.0
+                components:
+                  schemas:
+                    Order: { properties: { metadata: { $ref: '#/components/schemas/Any' } } }
+                    Any: { description: Any value, default: {}, example: { a: 1 }, x-owner: { team: shop } }
+                """);
+
+        assertThat(violations(load("api.yaml#/components/schemas/Order", files), "{\"metadata\": 1}"))
+                .isEmpty();
     }
 
     @ParameterizedTest

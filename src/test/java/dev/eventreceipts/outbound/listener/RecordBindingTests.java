@@ -66,9 +66,29 @@ class RecordBindingTests {
 
     @Test
     void rejectionNamesEachFieldAndItsPlace() {
-        assertThat(rejection(Invoice.class, "{\"id\":null}")).isEqualTo("""
+        assertThat(rejection(Invoice.class, "{\"id\":1}")).isEqualTo("""
                 invalid-data-id: shop reads /data/object/id, which must be a string.
                 missing-data-amountPaid: shop reads /data/object/amount_paid, which is absent and has no default.""");
+    }
+
+    record Basics(long count, Payment payment, List<Long> numbers) {}
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {"count":null,"payment":{"amount":1},"numbers":[]}    | count, which must be an integer
+            {"count":1,"payment":{"amount":null},"numbers":[]}    | payment/amount, which must be a value other than null
+            {"count":1,"payment":{"amount":1},"numbers":[1,null]} | numbers/1, which must be a value other than null
+            """)
+    void rejectedNullNamesTheAnnotation(String json, String problem) {
+        assertThat(rejection(Basics.class, json))
+                .endsWith(
+                        problem
+                                + ". To accept null, annotate its type with @Nullable, as in @Nullable Long (in Kotlin, Long?).");
+    }
+
+    @Test
+    void annotationIsNotAdvisedForTheParameterItself() {
+        assertThat(rejection(Map.class, "null")).doesNotContain("@Nullable");
     }
 
     enum Status {
@@ -153,7 +173,6 @@ class RecordBindingTests {
             status | "open"                | a valid Status
             status | "Paid"                | a valid Status
             list   | 1                     | an array or null
-            list   | [1,null]              | a value other than null
             map    | {"a":"1"}             | a valid Long
             """)
     void nothingIsGuessed(String field, String json, String expectation) {
