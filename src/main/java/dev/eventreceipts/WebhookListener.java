@@ -130,7 +130,7 @@ public @interface WebhookListener {
      *
      * <p>If the pointer is one of the places of a top-level component of the method's record, the condition sees that
      * component's JSON value, wherever it was found. The event is rejected if that component is required and absent, or
-     * has another JSON type. No other value is protected: if the producer renames it, it counts as absent.
+     * has a JSON type that does not fit. No other value is protected: if the producer renames it, it counts as absent.
      *
      * @return the conditions; empty to filter nothing
      */

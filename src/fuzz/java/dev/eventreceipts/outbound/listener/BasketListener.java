@@ -29,7 +29,7 @@ public final class BasketListener {
         var application = new GenericApplicationContext();
         application.refresh();
         var binding = new JacksonBinding("baskets", Basket.class, PayloadStyle.PLAIN, new Host(application));
-        var part = new ContractPart(List.of("basket"), List.of(), List.of(), binding.fields(), binding, false);
+        var part = new ContractPart(List.of("basket"), List.of(), List.of(), binding.fields(List.of()), binding, false);
         return new ConsumerContract("baskets", List.of(), 1, null, null, List.of(part));
     }
 }

@@ -94,7 +94,8 @@ public record AcceptedVersion(
                     pointer != null || !values.isEmpty() || multiply != null, "", "needs pointer, values or multiply");
             if (multiply != null) {
                 ContractChecks.require(
-                        JsonValues.isOrdinaryNumber(multiply) && multiply.decimalValue().signum() != 0,
+                        JsonValues.isOrdinaryNumber(multiply)
+                                && multiply.decimalValue().signum() != 0,
                         "/multiply",
                         "must be a number other than 0, without quotes, such as 100 or 0.01");
                 ContractChecks.require(

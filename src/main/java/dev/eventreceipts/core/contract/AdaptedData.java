@@ -1,7 +1,7 @@
 package dev.eventreceipts.core.contract;
 
-import java.util.ArrayList;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,8 @@
 package dev.eventreceipts.core.contract;
 
-import java.math.BigDecimal;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
-import dev.eventreceipts.core.cloudevent.ValidEvent;
+import java.math.BigDecimal;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +34,11 @@ public record Condition(String place, boolean isNegated, String pattern) {
                 "",
                 "must compare a JSON Pointer or an attribute with a value, as in /livemode=true or subject!=test");
         return new Condition(parts.group("place"), !parts.group("not").isEmpty(), parts.group("pattern"));
+    }
+
+    /** Whether this condition looks at this place of the data, or at something below it. */
+    public boolean looksAt(JsonPointer pointer) {
+        return (place + "/").startsWith(pointer + "/");
     }
 
     boolean readsData() {

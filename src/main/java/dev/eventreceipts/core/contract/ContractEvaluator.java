@@ -1,14 +1,14 @@
 package dev.eventreceipts.core.contract;
 
-import dev.eventreceipts.core.contract.ContractPart.FieldReference;
-import tools.jackson.core.JsonPointer;
 import dev.eventreceipts.core.cloudevent.AvroData;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
+import dev.eventreceipts.core.contract.ContractPart.FieldReference;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
+import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
 /**

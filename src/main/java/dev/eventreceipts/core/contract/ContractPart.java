@@ -1,16 +1,16 @@
 package dev.eventreceipts.core.contract;
 
-import tools.jackson.core.JsonPointer;
-import java.util.Optional;
-import java.util.Map;
-import java.util.HashMap;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.core.cloudevent.OwnEvents;
 import dev.eventreceipts.core.contract.AcceptedVersion.Adapter;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.IntNode;
 
@@ -148,10 +148,18 @@ public record ContractPart(
             for (AcceptedVersion version : accepts) {
                 version.adapter(field.name())
                         .map(Adapter::pointer)
+                        .filter(place -> !wouldCaptureSiblings(field, place))
                         .ifPresent(place -> byPlace.putIfAbsent(place.toString(), field));
             }
         }
         return byPlace;
+    }
+
+    /**
+     * If a version moves the object {@code /body/order} to {@code /body}, {@code /body/mode} is still no member of it.
+     */
+    private static boolean wouldCaptureSiblings(Field field, JsonPointer place) {
+        return field.type().hasMembers() && field.pointer().toString().startsWith(place + "/");
     }
 
     /** The first condition that compares a field's value, or a member of it; empty if there is none. */

@@ -2,7 +2,6 @@ package dev.eventreceipts.core.contract;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.eventreceipts.core.contract.AcceptedVersion.Adapter;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.List;
 import java.util.Locale;
@@ -114,8 +113,12 @@ public record Field(
 
     /** The field's location in this data. */
     public JsonPointer placeIn(JsonNode data) {
-        return choosePlace(
-                Stream.concat(Stream.of(pointer), otherPointers.stream()).toList(), data);
+        return choosePlace(places(), data);
+    }
+
+    /** The field's pointer, followed by its other pointers. */
+    public List<JsonPointer> places() {
+        return Stream.concat(Stream.of(pointer), otherPointers.stream()).toList();
     }
 
     /**

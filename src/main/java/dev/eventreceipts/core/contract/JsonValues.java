@@ -1,8 +1,8 @@
 package dev.eventreceipts.core.contract;
 
-import java.math.BigDecimal;
 import dev.eventreceipts.core.cloudevent.AttributeSyntax;
 import dev.eventreceipts.core.cloudevent.StrictJson;
+import java.math.BigDecimal;
 import java.util.Arrays;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.databind.JsonNode;

@@ -1,6 +1,5 @@
 package dev.eventreceipts.core.contract;
 
-import java.util.Set;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.core.cloudevent.Reason;
@@ -11,6 +10,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;

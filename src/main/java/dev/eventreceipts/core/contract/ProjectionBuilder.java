@@ -177,7 +177,11 @@ final class ProjectionBuilder {
     private void readDefault(Field field, JsonPointer pointer) {
         JsonNode value = field.defaultFor(version);
         if (value == null) {
-            reject(Reason.MISSING_DATA_FIELD, field, pointer, "is absent and has no default" + adviseOnCondition(field));
+            reject(
+                    Reason.MISSING_DATA_FIELD,
+                    field,
+                    pointer,
+                    "is absent and has no default" + adviseOnCondition(field));
         } else {
             fields.put(field.name(), new Found(value, pointer));
             defaults.add(field.name());
@@ -186,9 +190,10 @@ final class ProjectionBuilder {
 
     /** Warns against the repair that would make a condition on this field filter all events; empty if there is none. */
     private String adviseOnCondition(Field field) {
-        String advice = ". The condition %s needs this field. If the producer has renamed or moved it, add its new place"
-                + " with an adapter or other-pointers in a contract file, or with @At in a listener. Make the field"
-                + " optional only if the producer omits it on purpose";
+        String advice =
+                ". The condition %s needs this field. If the producer has renamed or moved it, add its new place:"
+                        + " in a contract file with an adapter or other-pointers, and in a listener beside the old place in"
+                        + " @At. Make the field optional only if the producer omits it on purpose";
         return part.findComparisonOf(field).map(advice::formatted).orElse("");
     }
 

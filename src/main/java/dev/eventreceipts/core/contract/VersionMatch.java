@@ -40,8 +40,8 @@ record VersionMatch(JsonNode version, @Nullable AcceptedVersion accepted) {
     }
 
     /**
-     * Whether the event counts as version 1 only because it names no version, although it has a {@code dataschema}
-     * that this version does not declare.
+     * Whether the event counts as version 1 only because it names no version, although it has a {@code dataschema} that
+     * this version does not declare.
      */
     boolean overlooksDataschema(ValidEvent event) {
         boolean isAssumed = event.schemaVersion() == null && version.equals(ValidEvent.FIRST_VERSION);

@@ -103,8 +103,8 @@ final class DuplicateRule {
     }
 
     /**
-     * Whether the event has met the contract's {@code when}. A contract checks the version first and {@code when}
-     * second, so an event that is rejected for anything but its version has met it.
+     * Whether the contract's {@code when} has let the event pass. A contract checks the version first and {@code when}
+     * second, so an event that is rejected for anything but its version was not filtered, and may be wanted.
      */
     private static boolean hasPassedConditions(Verdict verdict) {
         if (verdict instanceof Verdict.Rejected rejected) {

@@ -1,7 +1,5 @@
 package dev.eventreceipts.inbound.delivery;
 
-import java.util.HashSet;
-import java.util.HashMap;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.ConsumerContract;
@@ -21,6 +19,8 @@ import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.web.LogLimit;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

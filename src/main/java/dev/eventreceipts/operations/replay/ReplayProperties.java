@@ -6,7 +6,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * Settings for automatic replays.
  *
- * @param replayOnDeployment whether rejected events are replayed automatically once a deployed listener accepts them
+ * @param replayOnDeployment whether rejected events are replayed automatically once a deployed listener accepts them;
+ *     false by default in tests
  */
 @ConfigurationProperties("event-receipts")
 public record ReplayProperties(@DefaultValue("true") boolean replayOnDeployment) {}

@@ -1,17 +1,18 @@
 package dev.eventreceipts.outbound.listener;
 
 import dev.eventreceipts.core.contract.Binding;
+import dev.eventreceipts.core.contract.Condition;
 import dev.eventreceipts.core.contract.Field;
 import dev.eventreceipts.core.provider.PayloadStyle;
 import dev.eventreceipts.outbound.listener.Shape.Property;
 import dev.eventreceipts.support.host.Host;
 import java.lang.reflect.Type;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.springframework.core.NestedExceptionUtils;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonPointer;
@@ -44,6 +45,9 @@ final class JacksonBinding implements Binding {
     private final Shape shape;
     private final List<Property> ownProperties;
 
+    /** Whether the parameter has subtypes, each of which may have only some of the {@link #ownProperties}. */
+    private final boolean isPolymorphic;
+
     /** The Java names of all declared properties, by JSON name. A violation quotes only declared names. */
     private final Map<String, String> javaNamesByJsonName = new HashMap<>();
 
@@ -59,6 +63,7 @@ final class JacksonBinding implements Binding {
         this.shape = shapes.forParameter(type);
         this.reader = mapper.readerFor(type);
         this.ownProperties = shapes.propertiesOf(type.getRawClass()).toList();
+        this.isPolymorphic = shapes.isPolymorphic(type);
         shapes.propertiesOf(Object.class)
                 .forEach(each -> javaNamesByJsonName.putIfAbsent(each.jsonName(), each.name()));
     }
@@ -67,22 +72,31 @@ final class JacksonBinding implements Binding {
      * Returns the contract's fields: one per property, or one for the whole object if the properties are unknown.
      * Instances without the listener's code validate by these fields, so a field never demands more than Jackson does.
      *
+     * @param conditions the properties that these look at become fields in either case
      * @param orderedBy the properties that must be fields in either case
      */
-    List<Field> fields(String... orderedBy) {
+    List<Field> fields(List<Condition> conditions, String... orderedBy) {
         if (shape.properties() != null) {
             return shape.properties().stream()
                     .map(each -> toField(each, each.isRequired()))
                     .toList();
         }
-        var whole = new Field(WHOLE_OBJECT, shape.jsonType(), object, List.of(), List.of(), null, null, null);
-        Stream<Field> ordering = Stream.of(orderedBy)
-                .distinct()
-                .flatMap(name -> ownProperties.stream()
-                        .filter(each -> each.name().equals(name))
-                        .limit(1))
-                .map(property -> toField(property, true));
-        return Stream.concat(Stream.of(whole), ordering).toList();
+        Map<String, Field> fields = new LinkedHashMap<>();
+        fields.put(
+                WHOLE_OBJECT,
+                new Field(WHOLE_OBJECT, shape.jsonType(), object, List.of(), List.of(), null, null, null));
+        for (Property property : ownProperties) {
+            boolean isOrderedBy = List.of(orderedBy).contains(property.name());
+            Field field = toField(property, isOrderedBy || property.isRequired());
+            if (isOrderedBy || (!isPolymorphic && isCompared(field, conditions))) {
+                fields.putIfAbsent(field.name(), field);
+            }
+        }
+        return List.copyOf(fields.values());
+    }
+
+    private static boolean isCompared(Field field, List<Condition> conditions) {
+        return field.places().stream().anyMatch(place -> conditions.stream().anyMatch(each -> each.looksAt(place)));
     }
 
     private Field toField(Property property, boolean isRequired) {

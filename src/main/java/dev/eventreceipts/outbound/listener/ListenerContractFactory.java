@@ -52,14 +52,15 @@ final class ListenerContractFactory {
         JacksonBinding binding = payloadType == null
                 ? null
                 : new JacksonBinding(annotation.id(), payloadType, findStyle(annotation, producers, host), host);
-        List<Field> fields = binding == null ? List.of() : binding.fields(annotation.key(), annotation.orderBy());
+        List<Condition> conditions = Stream.of(annotation.when())
+                .map(ListenerContractFactory::parseCondition)
+                .toList();
+        List<Field> fields =
+                binding == null ? List.of() : binding.fields(conditions, annotation.key(), annotation.orderBy());
         if (annotation.key().equals("subject")
                 && fields.stream().noneMatch(field -> field.name().equals("subject"))) {
             producers.forEach(producer -> warnIfWithoutSubject(annotation.id(), producer));
         }
-        List<Condition> conditions = Stream.of(annotation.when())
-                .map(ListenerContractFactory::parseCondition)
-                .toList();
         List<AcceptedVersion> versions = stripeTypes.isEmpty()
                 ? findVersions(annotation, producers)
                 : StripeBinding.findVersions(AcceptedVersion.fromNames(List.of(annotation.versions())));

@@ -46,6 +46,7 @@ import tools.jackson.databind.deser.ValueInstantiator;
 import tools.jackson.databind.deser.bean.BeanDeserializer;
 import tools.jackson.databind.deser.bean.BeanDeserializerBase;
 import tools.jackson.databind.deser.bean.BuilderBasedDeserializer;
+import tools.jackson.databind.deser.jdk.EnumDeserializer;
 import tools.jackson.databind.introspect.AnnotatedConstructor;
 import tools.jackson.databind.introspect.AnnotatedMember;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
@@ -107,6 +108,10 @@ final class ShapeFactory {
                 .flatMap(entry -> entry.getValue().stream());
     }
 
+    boolean isPolymorphic(JavaType type) {
+        return context.findTypeDeserializer(type) != null;
+    }
+
     private Shape forType(JavaType type, Reading reading) {
         var visit = new Visit(type, reading);
         Shape known = visited.putIfAbsent(visit, Shape.WHOLE);
@@ -121,7 +126,7 @@ final class ShapeFactory {
 
     private Shape inspect(JavaType type, Reading enclosing) {
         ValueDeserializer<?> deserializer = unwrap(context.findContextualValueDeserializer(type, null));
-        boolean isPolymorphic = context.findTypeDeserializer(type) != null;
+        boolean isPolymorphic = isPolymorphic(type);
         if (isPolymorphic) {
             inspectSubtypes(type);
         }
@@ -146,7 +151,15 @@ final class ShapeFactory {
                     field -> checkAt(field.getAnnotation(At.class), Reading.WHOLE, type, field.getName()));
             return Shape.WHOLE;
         }
+        if (deserializer instanceof EnumDeserializer && !hasJsonValue(type)) {
+            return new Shape(Field.Type.STRING, null, null);
+        }
         return new Shape(findScalarType(type.getRawClass(), deserializer), null, null);
+    }
+
+    /** Whether the type chooses its own JSON value, with which an enum may be a number. */
+    private boolean hasJsonValue(JavaType type) {
+        return context.introspectBeanDescription(type).findJsonValueAccessor() != null;
     }
 
     private void inspectSubtypes(JavaType type) {

@@ -89,7 +89,8 @@ public class ChangePropertyTests {
             JsonNode sent = AdaptedData.adapt(event, contract, accepted.projection(), accepted.adaptations())
                     .json();
             ArrayNode values = observed.putArray("sent");
-            change.fields.forEach(field -> values.add(sent.at(field.pointer).isMissingNode() ? null : sent.at(field.pointer)));
+            change.fields.forEach(
+                    field -> values.add(sent.at(field.pointer).isMissingNode() ? null : sent.at(field.pointer)));
         }
         return observed;
     }

@@ -280,7 +280,8 @@ class ContractYamlTests {
     @ParameterizedTest
     @ValueSource(strings = {"boolean", "object", "array"})
     void fieldThatCanNeverBeAKeyIsNotAcceptedAsOne(String type) {
-        assertThatThrownBy(() -> read("{ id: a, types: [a], reads: [{ field: f, type: %s }], order: { key: f } }".formatted(type)))
+        assertThatThrownBy(() -> read(
+                        "{ id: a, types: [a], reads: [{ field: f, type: %s }], order: { key: f } }".formatted(type)))
                 .hasMessageContaining("key must name a string or an integer");
     }
 

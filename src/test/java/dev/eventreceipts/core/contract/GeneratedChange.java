@@ -92,7 +92,11 @@ final class GeneratedChange {
             this.hasNewUnit = validValue().isNumber() && random.nextBoolean();
             this.value = random.nextInt(4) > 0
                     ? validValue()
-                    : pick(MissingNode.getInstance(), MissingNode.getInstance(), NullNode.getInstance(), invalidValue());
+                    : pick(
+                            MissingNode.getInstance(),
+                            MissingNode.getInstance(),
+                            NullNode.getInstance(),
+                            invalidValue());
         }
 
         private JsonNode validValue() {
@@ -201,9 +205,8 @@ final class GeneratedChange {
     private void addCondition(GeneratedField field) {
         boolean isNewPlaceUnambiguous = field.newPointer.endsWith(field.kind.name());
         boolean isNewPlaceDeclared = field.usesOtherPointers || !hasTwoDocuments;
-        String place = isNewPlaceUnambiguous && isNewPlaceDeclared
-                ? pick(field.pointer, field.newPointer)
-                : field.pointer;
+        String place =
+                isNewPlaceUnambiguous && isNewPlaceDeclared ? pick(field.pointer, field.newPointer) : field.pointer;
         String comparison = random.nextInt(4) == 0
                 ? pick("=*", "!=*")
                 : pick(field.kind.comparisons().toArray(String[]::new));
@@ -220,8 +223,9 @@ final class GeneratedChange {
     }
 
     ConsumerContract contract() {
-        return new ContractYaml("", yaml()).read(name -> avroSchema(data(name.equals("1.avsc") ? 1 : 2), "Data")
-                .toString());
+        return new ContractYaml("", yaml())
+                .read(name ->
+                        avroSchema(data(name.equals("1.avsc") ? 1 : 2), "Data").toString());
     }
 
     private String yaml() {
@@ -274,17 +278,19 @@ final class GeneratedChange {
                 .datacontenttype("application/json")
                 .data(data.toString().getBytes(UTF_8))
                 .json(data);
-        EventBuilder named = switch (naming) {
-            case NUMBER -> event.schemaVersion(JsonValues.parse(Integer.toString(version)));
-            case NAME, PATTERN -> event.schemaVersion(StringNode.valueOf("v" + version + ".0"));
-            case DATASCHEMA -> event.dataschema("urn:paid:" + version);
-            case DATASCHEMA_OF_NEW_VERSION_ONLY -> event.dataschema(version == 1 ? null : "urn:paid:" + version);
-            case TYPE -> event.type(version == 1 ? "paid" : "paid.v" + version);
-            case AVRO_ID ->
-                event.datacontenttype("application/avro")
-                        .data(toAvro(data, version))
-                        .json(MissingNode.getInstance());
-        };
+        EventBuilder named =
+                switch (naming) {
+                    case NUMBER -> event.schemaVersion(JsonValues.parse(Integer.toString(version)));
+                    case NAME, PATTERN -> event.schemaVersion(StringNode.valueOf("v" + version + ".0"));
+                    case DATASCHEMA -> event.dataschema("urn:paid:" + version);
+                    case DATASCHEMA_OF_NEW_VERSION_ONLY ->
+                        event.dataschema(version == 1 ? null : "urn:paid:" + version);
+                    case TYPE -> event.type(version == 1 ? "paid" : "paid.v" + version);
+                    case AVRO_ID ->
+                        event.datacontenttype("application/avro")
+                                .data(toAvro(data, version))
+                                .json(MissingNode.getInstance());
+                };
         return named.build();
     }
 

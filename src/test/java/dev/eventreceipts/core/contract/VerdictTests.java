@@ -346,6 +346,22 @@ class VerdictTests {
     }
 
     @Test
+    void adapterThatPointsToAFieldsParentDoesNotCaptureTheConditionsOnItsSiblings() {
+        ConsumerContract contract = ContractYamlTests.read("""
+                id: a
+                types: [paid]
+                when: [/body/mode!=test]
+                accepts: [{ version: 1 }, { version: 2, adapt: [{ field: order, pointer: /body }] }]
+                reads: [{ field: order, type: object, pointer: /body/order }]
+                """);
+
+        assertThat(contract.verdict(event("1", null, "{\"body\":{\"mode\":\"test\",\"order\":{}}}")))
+                .isInstanceOfSatisfying(
+                        Verdict.Accepted.class,
+                        accepted -> assertThat(accepted.isFiltered()).isTrue());
+    }
+
+    @Test
     void absentFieldOfAConditionAdvisesItsNewPlaceFirst() {
         ConsumerContract contract = ContractYamlTests.read(RENAMED_IN_VERSION_2.formatted("/status=paid"));
 

@@ -72,7 +72,8 @@ class SharedContractsIntegrationTests {
 
         /** Returns the status of the response. */
         int sendParcel(String id, int version, String member, String value) {
-            Map<String, String> headers = EventBuilder.order().id(id).type("parcels").headers();
+            Map<String, String> headers =
+                    EventBuilder.order().id(id).type("parcels").headers();
             String data = "{\"schemaVersion\":%s,\"%s\":\"%s\"}".formatted(version, member, value);
             return client.post("/events", headers, data).status();
         }
@@ -145,10 +146,7 @@ class SharedContractsIntegrationTests {
                     WebServer.answer(204).handle(exchange);
                 });
                 Node withFile = new Node(database, cents + "accepts: [{ version: 1, dataschema: 'urn:cents' }]");
-                Node withTarget = new Node(
-                        database,
-                        contract("other", 1),
-                        targetAt(billing))) {
+                Node withTarget = new Node(database, contract("other", 1), targetAt(billing))) {
             Map<String, String> headers =
                     EventBuilder.order().type("books").dataschema("urn:euros").headers();
             ReceiverClient client = withFile.client;
@@ -202,7 +200,8 @@ class SharedContractsIntegrationTests {
                 reads: [{ field: status, type: string }]
                 deliver-to: billing
                 """;
-        String repaired = parcels + "accepts: [{ version: 1 }, { version: 2, adapt: [{ field: status, pointer: /state }] }]";
+        String repaired =
+                parcels + "accepts: [{ version: 1 }, { version: 2, adapt: [{ field: status, pointer: /state }] }]";
         List<String> delivered = new CopyOnWriteArrayList<>();
         try (WebServer billing = new WebServer(exchange -> {
                     delivered.add(exchange.getRequestHeaders().getFirst("ce-id"));
@@ -222,11 +221,13 @@ class SharedContractsIntegrationTests {
             first.declare("first", repaired);
             second.declare("first", repaired);
             second.client.postJson("/replays", "{\"events\": {\"consumer\": \"parcels\"}}");
-            await().until(() -> first.client.get("/rejections?resolution=open").items().isEmpty());
+            await().until(() ->
+                    first.client.get("/rejections?resolution=open").items().isEmpty());
 
             assertThat(first.sendParcel("b", 2, "state", "delivered")).isEqualTo(200);
             assertThat(second.sendParcel("c", 2, "state", "delivered")).isEqualTo(201);
-            await().untilAsserted(() -> assertThat(first.client.get("/receipts").items().findValuesAsString("outcome"))
+            await().untilAsserted(() -> assertThat(
+                            first.client.get("/receipts").items().findValuesAsString("outcome"))
                     .containsExactlyInAnyOrder("delivered", "delivered", "delivered", "delivered", "filtered"));
             assertThat(delivered).containsExactlyInAnyOrder("old", "a", "b", "c");
         }
@@ -249,10 +250,7 @@ class SharedContractsIntegrationTests {
             assertThat(read(browser, old, "/console/consumer?id=early"))
                     .contains("Start an instance that has event-receipts.targets.billing");
 
-            try (Node next = new Node(
-                    database,
-                    early,
-                    targetAt(billing))) {
+            try (Node next = new Node(database, early, targetAt(billing))) {
                 await().until(() -> old.client.get(message).at("/outcome").equals("delivered"));
                 assertThat(old.client.get("/target-failures").items()).isEmpty();
                 assertThat(read(browser, next, "/console/instances"))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.eventreceipts.At;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.contract.ConsumerContract;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.springframework.context.support.GenericApplicationContext;
@@ -36,21 +38,46 @@ class ListenerChangeTests {
 
     record Customer(@Nullable String country) {}
 
-    record Aliased(String id, long revision, @JsonAlias("changed") String value) {}
+    record Aliased(
+            String id, long revision, @JsonAlias("changed") String value) {}
 
-    record Moved(String id, long revision, @At({"/moved/value", "/value"}) String value) {}
+    record Moved(
+            String id,
+            long revision,
+            @At({"/moved/value", "/value"}) String value) {}
 
-    record Named(String id, long revision, @JsonProperty("changed") @JsonAlias("value") String status) {}
+    record Named(
+            String id,
+            long revision,
+            @JsonProperty("changed") @JsonAlias("value") String status) {}
 
-    record Optional(String id, long revision, @JsonAlias("changed") @Nullable String value) {}
+    record Optional(
+            String id,
+            long revision,
+            @JsonAlias("changed") @Nullable String value) {}
 
-    record Enumerated(String id, long revision, @JsonAlias("changed") Status value) {}
+    record Enumerated(
+            String id, long revision, @JsonAlias("changed") Status value) {}
 
-    record Counted(String id, long revision, @At({"/value", "/moved/value"}) long value) {}
+    record Counted(
+            String id,
+            long revision,
+            @At({"/value", "/moved/value"}) long value) {}
 
-    record Nested(String id, long revision, @JsonAlias("changed") Customer value) {}
+    record Nested(
+            String id, long revision, @JsonAlias("changed") Customer value) {}
 
-    record Listed(String id, long revision, @JsonAlias("changed") List<Customer> value) {}
+    record Listed(
+            String id, long revision, @JsonAlias("changed") List<Customer> value) {}
+
+    record Common(String id, long revision) {}
+
+    /** Jackson reads this record as a whole, so its projection is the producer's own JSON. */
+    record Unwrapping(
+            String id,
+            long revision,
+            @JsonAlias("changed") String value,
+            @JsonUnwrapped Common common) {}
 
     /** Values of the member {@code value} as JSON, and the ends of conditions that begin with its pointer. */
     record Values(List<String> valid, List<String> comparisons) {}
@@ -76,7 +103,7 @@ class ListenerChangeTests {
             new Row(Moved.class, MOVED, WORDS, List.of("", "{}")),
             new Row(Named.class, RENAMED, WORDS, List.of("", "true")),
             new Row(Optional.class, RENAMED, WORDS, List.of("7")),
-            new Row(Enumerated.class, RENAMED, WORDS, List.of("")),
+            new Row(Enumerated.class, RENAMED, WORDS, List.of("", "2", "{}")),
             new Row(Counted.class, MOVED, NUMBERS, List.of("", "'7'", "7.5")),
             new Row(Nested.class, RENAMED, CUSTOMERS, List.of("", "[]")),
             new Row(Listed.class, RENAMED, LISTS, List.of("", "{}")));
@@ -107,13 +134,24 @@ class ListenerChangeTests {
         for (String comparison : row.values().comparisons()) {
             for (ConsumerContract contract : declare(row, comparison)) {
                 assertThat(row.values().valid())
-                        .allSatisfy(value -> assertThat(verdict(contract, 3, OLD, value))
-                                .isInstanceOf(Verdict.Rejected.class));
+                        .allSatisfy(value ->
+                                assertThat(verdict(contract, 3, OLD, value)).isInstanceOf(Verdict.Rejected.class));
                 assertThat(row.unreadable())
                         .as("/value%s", comparison)
-                        .allSatisfy(value -> assertThat(verdict(contract, 1, OLD, value))
-                                .isInstanceOf(Verdict.Rejected.class));
+                        .allSatisfy(value ->
+                                assertThat(verdict(contract, 1, OLD, value)).isInstanceOf(Verdict.Rejected.class));
             }
+        }
+    }
+
+    @Test
+    void conditionSeesTheComponentOfARecordThatIsReadAsAWhole() {
+        for (ConsumerContract contract : declare(new Row(Unwrapping.class, RENAMED, WORDS, List.of()), "=paid")) {
+            assertThat(Stream.of("'paid'", "'open'", ""))
+                    .extracting(value -> observe(verdict(contract, 1, RENAMED, value))
+                            .get("outcome")
+                            .asString())
+                    .containsExactly("accepted", "filtered", "rejected");
         }
     }
 
