@@ -115,9 +115,9 @@ public final class JsonValues {
 
     /** Estimates the length of a value as compact JSON, without writing it. A number counts as one digit. */
     static long estimateLength(JsonNode value) {
-        long length = 2 + (value.isString() ? value.stringValue().length() : 0);
+        long length = 2L + (value.isString() ? value.stringValue().length() : 0);
         for (String name : value.propertyNames()) {
-            length += 3 + name.length();
+            length += 3L + name.length();
         }
         for (JsonNode child : value) {
             length += estimateLength(child);

@@ -7,7 +7,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Settings for automatic replays.
  *
  * @param replayOnDeployment whether rejected events are replayed automatically once a deployed listener accepts them;
- *     false by default in tests
+ *     in tests, this is off unless you set it
  */
 @ConfigurationProperties("event-receipts")
 public record ReplayProperties(@DefaultValue("true") boolean replayOnDeployment) {}

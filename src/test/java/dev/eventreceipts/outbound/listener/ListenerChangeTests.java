@@ -70,7 +70,7 @@ class ListenerChangeTests {
     record Listed(
             String id, long revision, @JsonAlias("changed") List<Customer> value) {}
 
-    record Common(String id, long revision) {}
+    record Common(@Nullable String note) {}
 
     /** Jackson reads this record as a whole, so its projection is the producer's own JSON. */
     record Unwrapping(

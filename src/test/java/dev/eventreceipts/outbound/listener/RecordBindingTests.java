@@ -163,7 +163,7 @@ class RecordBindingTests {
             day    | "2026-02-30"          | a valid LocalDate
             day    | 20000                 | a valid LocalDate
             day    | ""                    | a valid LocalDate
-            status | 0                     | a valid Status
+            status | 0                     | a string or null
             status | "0"                   | a valid Status
             set    | [1]                   | a valid String
             time   | "2026-01-01T00:00:00" | a valid Instant
