@@ -132,7 +132,7 @@ final class Comparison {
                                     .collect(Collectors.joining(", "))));
         }
         if (othersRejected > 0) {
-            sentences.add("%s would reject %,d events that it does not read today, and that are accepted."
+            sentences.add("%s would reject %,d events that are accepted today, although it filters them or does not subscribe to them."
                     .formatted(candidate.id(), othersRejected));
         }
         return sentences.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", sentences));
