@@ -27,14 +27,14 @@ from (select n, now() - n * interval '50 milliseconds' as at, 'rejected-' || n a
 
 -- Unfinished messages for the newest receipts, due tomorrow, and up to three times as many confirmed ones before them.
 -- They belong to the consumers billing@1 and mail@1, whose contracts should name the targets billing and mail.
-insert into event_receipts_outbox (receipt, consumer, target, state, due_at, attempts, retry, result, outcome, status,
+insert into event_receipts_outbox (receipt, consumer, state, due_at, attempts, retry, result, outcome, status,
     changed_at, failed_at, history)
-select id, target || '@1', target, state,
+select id, consumer, state,
     case when state = 'pending' then now() + interval '1 day' - n * interval '1 millisecond' end, 1, true,
     result, case state when 'confirmed' then 'CONFIRMED' when 'failed' then 'PERMANENT_FAILURE' else 'UNKNOWN' end,
     cast(right(result, 3) as integer), at, case when state <> 'confirmed' then at end,
     format('[{"at":%s,"millis":12,"delivered":%s,"result":"%s","answer":""}]', to_json(at), to_json(state = 'confirmed'), result)
-from (select id, n, case when n % 7 = 0 then 'mail' else 'billing' end as target,
+from (select id, n, case when n % 7 = 0 then 'mail@1' else 'billing@1' end as consumer,
         case when n > :messages then 'confirmed' when n % 1000 = 0 then 'uncertain'
             when n % 10 = 0 then 'failed' else 'pending' end as state
     from (select id, row_number() over (order by recorded_at desc) as n

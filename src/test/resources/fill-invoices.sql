@@ -27,8 +27,8 @@ insert into event_receipts_receipt (id, event, recorded_at, kind, schema_version
 select receipt, event, at, kind, 1, 1, 'billing', format('{"invoice":"%s","customer":"%s","amount":1200}', invoice, customer)
 from sent;
 
-insert into event_receipts_outbox (receipt, consumer, target, state, due_at, attempts, result, outcome, status, changed_at, failed_at, history)
-select receipt, 'billing', 'billing', case when has_failed then 'failed' else 'confirmed' end, null, 1, 'status ' || status,
+insert into event_receipts_outbox (receipt, consumer, state, due_at, attempts, result, outcome, status, changed_at, failed_at, history)
+select receipt, 'billing', case when has_failed then 'failed' else 'confirmed' end, null, 1, 'status ' || status,
     case when has_failed then 'PERMANENT_FAILURE' else 'CONFIRMED' end, status, at, case when has_failed then at end,
     format('[{"at":%s,"millis":12,"delivered":%s,"result":"status %s","answer":"%s"}]', to_json(at), to_json(not has_failed), status,
         case when has_failed then 'The account is closed' end)

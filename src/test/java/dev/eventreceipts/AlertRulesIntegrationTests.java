@@ -59,10 +59,10 @@ class AlertRulesIntegrationTests {
             ReceiverClient bob = running.client().asOperator("bob");
 
             await().untilAsserted(() -> {
-                running.runTasksOf("OutboxMetrics");
+                running.runTasksOf("BacklogMetrics");
                 assertThat(bob.get("/actuator/prometheus").text()).contains(metrics);
             });
-            await().untilAsserted(() -> assertThat(bob.get("/target-failures").text())
+            await().untilAsserted(() -> assertThat(bob.get("/backlogs").text())
                     .contains("not sent: no connection")
                     .doesNotContain("Exception"));
         }

@@ -268,7 +268,7 @@ class LargeDatabaseIntegrationTests {
             int ofEach = 200;
             String change = """
                     update event_receipts_outbox set %s where receipt in (select receipt from event_receipts_outbox
-                        where target = 'mail' and state = 'pending' and due_at > now() limit ?)""";
+                        where consumer = 'mail@1' and state = 'pending' and due_at > now() limit ?)""";
             jdbc.sql(change.formatted("due_at = now()")).param(ofEach).update();
             jdbc.sql(change.formatted("due_at = now(), state = 'sending', retry = false"))
                     .param(ofEach)
@@ -285,14 +285,14 @@ class LargeDatabaseIntegrationTests {
         @Order(AFTER_THE_OTHERS)
         void largeDecisionsOfTheConsoleFinishInTheBackground() {
             String decision =
-                    "consumer=billing@1&target=billing&outcome=failed&all=true&decision=DISMISS&confirmed=true&reason=old&seenAt="
+                    "consumer=billing@1&outcome=failed&all=true&decision=DISMISS&confirmed=true&reason=old&seenAt="
                             + Instant.now();
 
             assertThat(submit("/console/outbox", decision))
                     .contains("applied to 1,000 events at once", "follow in the background");
             submit("/console/incident/dismiss" + LARGEST_INCIDENT, "why=old&shownAt=" + Instant.now());
 
-            awaitEmpty("/messages?target=billing&outcome=failed");
+            awaitEmpty("/messages?consumer=billing@1&outcome=failed");
             awaitEmpty("/rejections" + LARGEST_INCIDENT + "&resolution=open");
         }
 
@@ -300,12 +300,13 @@ class LargeDatabaseIntegrationTests {
         @Order(AFTER_THE_OTHERS + 1)
         void anotherInstanceFinishesADecisionThatTheFirstHasBegun() throws IOException {
             int pending = jdbc.sql(
-                            "select count(*) from event_receipts_outbox where target = 'billing' and state = 'pending' and failed_at is not null")
+                            "select count(*) from event_receipts_outbox where consumer = 'billing@1' and state = 'pending' and failed_at is not null")
                     .query(Integer.class)
                     .single();
             beginCounting();
 
-            Response decided = send("POST /messages/dismiss?target=billing&outcome=retrying {\"reason\":\"given up\"}");
+            Response decided =
+                    send("POST /messages/dismiss?consumer=billing@1&outcome=retrying {\"reason\":\"given up\"}");
             running.close();
             assertThat(decided.status()).isEqualTo(202);
             assertThat(jdbc.sql("select state from event_receipts_job where reason = 'given up'")
@@ -315,7 +316,7 @@ class LargeDatabaseIntegrationTests {
 
             start();
 
-            awaitEmpty("/messages?target=billing&outcome=retrying");
+            awaitEmpty("/messages?consumer=billing@1&outcome=retrying");
             assertThat(countDismissed("given up")).isEqualTo(pending);
         }
 
@@ -393,12 +394,12 @@ class LargeDatabaseIntegrationTests {
         @Test
         void decisionReadsEachMessageAFewTimes() {
             var pending = jdbc.sql(
-                            "select count(*) from event_receipts_outbox where target = 'billing' and state = 'pending'")
+                            "select count(*) from event_receipts_outbox where consumer = 'billing@1' and state = 'pending'")
                     .query(Long.class);
             long messages = pending.single();
             beginCounting();
 
-            send("POST /messages/dismiss?target=billing&outcome=retrying {\"reason\":\"old\"}");
+            send("POST /messages/dismiss?consumer=billing@1&outcome=retrying {\"reason\":\"old\"}");
             awaitJob("old");
 
             assertThat(rowsRead().ofMessages()).isBetween(messages, 15 * messages);
@@ -449,7 +450,7 @@ class LargeDatabaseIntegrationTests {
         @ParameterizedTest
         @ValueSource(
                 strings = {
-                    "/messages?target=billing&outcome=delivered",
+                    "/messages?consumer=billing@1&outcome=delivered",
                     "/receipts?source=urn:checkout:orders",
                     "/receipts?outcome=failed",
                     "/rejections?subject=order-77",
@@ -532,13 +533,14 @@ class LargeDatabaseIntegrationTests {
         @Test
         void longOutageIsCountedUpToTheLimitAndHidesNoOtherCause() {
             addMessages(2 * CappedCount.LIMIT, """
-                    'billing', 'billing@1', case when n <= 3 then 'uncertain' else 'pending' end,
+                    'billing@1', case when n <= 3 then 'uncertain' else 'pending' end,
                     case when n = 4 then 'status 500' when n in (5, 6) then 'status 504' else 'status 503' end, now()""");
 
-            JsonNode outage = receiver.get("/target-failures").items().at("/0");
+            JsonNode outage = receiver.get("/backlogs").items().at("/0");
             runScheduledTasks();
 
-            assertThat(outage.path("causes"))
+            assertThat(outage.path("failures"))
+                    .map(failure -> failure.path("cause"))
                     .map(cause -> cause.path("result").asString() + ": " + cause.path("events") + ", "
                             + cause.path("uncertain"))
                     .containsExactly("status 503: 100000, 3", "status 504: 2, 0", "status 500: 1, 0");
@@ -551,19 +553,19 @@ class LargeDatabaseIntegrationTests {
 
         @Test
         void smallBacklogOfAConsumerWithoutATargetIsFoundBesideALargeOne() {
-            addMessages(
-                    100_000, "'billing', case when n <= 2 then 'small@1' else 'large@1' end, 'pending', null, null");
+            addMessages(100_000, "case when n <= 2 then 'small@1' else 'large@1' end, 'pending', null, null");
 
-            assertThat(receiver.get("/target-failures").items().at("/0/causes"))
-                    .map(cause -> cause.path("result").asString() + ": " + cause.path("events"))
-                    .containsExactly(
-                            "the consumer large@1 has no target: 99998", "the consumer small@1 has no target: 2");
+            assertThat(receiver.get("/backlogs").items())
+                    .noneMatch(backlog -> backlog.hasNonNull("target"))
+                    .map(backlog ->
+                            backlog.at("/missingTarget/consumer").asString() + ": " + backlog.at("/counts/pending"))
+                    .containsExactlyInAnyOrder("large@1: 99998", "small@1: 2");
             assertThat(rowsRead().byScanning()).isZero();
         }
 
         @Test
         void manyUncertainMessagesAreNotOfferedAsSafeToRetry() {
-            addMessages(11_000, "'billing', 'billing@1', 'uncertain', 'status 504', now()");
+            addMessages(11_000, "'billing@1', 'uncertain', 'status 504', now()");
             assertThat(receiver.get("/console/consumer?id=billing@1").text())
                     .contains("11,000 uncertain")
                     .doesNotContain("Retry all", "failed event");
@@ -629,10 +631,10 @@ class LargeDatabaseIntegrationTests {
             assertThat(page.nextCursor()).isEmpty();
         }
 
-        /** @param values the target, consumer, state, result and time of failure of message number {@code n} */
+        /** @param values the consumer, state, result and time of failure of message number {@code n} */
         private void addMessages(int count, String values) {
             jdbc.sql("""
-                    insert into event_receipts_outbox (receipt, target, consumer, state, result, failed_at, due_at)
+                    insert into event_receipts_outbox (receipt, consumer, state, result, failed_at, due_at)
                     select cast(lpad(to_hex(n), 32, '0') as uuid), %s, now() + interval '1 day'
                     from generate_series(1, ?) n""".formatted(values)).param(count).update();
             jdbc.sql("vacuum analyze event_receipts_outbox").update();

@@ -62,8 +62,8 @@ class MetricsIntegrationTests {
         awaitSeries(
                 "deliveries_total{consumer='invoices',producer='shop',reason='none',state='effect-recorded'} 2",
                 "responses_seconds_bucket{producer='shop',status='201',le='+Inf'} 2",
-                "outbox_attempts_seconds_bucket{outcome='delivered',target='billing',le='+Inf'} 2",
-                "outbox_attempts_seconds_count{outcome='failed',target='billing'} 1",
+                "outbox_attempts_seconds_bucket{consumer='invoices',outcome='delivered',le='+Inf'} 2",
+                "outbox_attempts_seconds_count{consumer='invoices',outcome='failed'} 1",
                 "outbox_latency_seconds_bucket{consumer='invoices',le='3600.0'} 1");
     }
 

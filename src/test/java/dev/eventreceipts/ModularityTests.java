@@ -22,8 +22,9 @@ class ModularityTests {
                     standalone test autoconfigure
                     console
                     operations.incident operations.replay operations.retention operations.search operations.compatibility
+                    operations.message
                     inbound.redelivery inbound.kafka inbound.delivery
-                    outbound.listener outbound.sender outbound.outbox
+                    outbound.listener outbound.sender outbound.worker outbound.outbox
                     core.ledger core.rejection core.traffic
                     core.revision
                     core.contract core.producer
@@ -96,6 +97,11 @@ class ModularityTests {
                 "jakarta.persistence..",
                 "jakarta.servlet..",
                 "org.springframework.jdbc..");
+    }
+
+    @Test
+    void workersAndTheOperationsOnMessagesLeaveSqlToTheOutbox() {
+        forbid(List.of(ROOT + ".outbound.worker", ROOT + ".operations.message"), "org.springframework.jdbc..");
     }
 
     /** An application has neither spring-test nor AssertJ in production, and the program has no tester. */

@@ -31,8 +31,8 @@ final class PollingBenchmark {
 
     /** Leaves the dead index entries of 100,000 ordered messages that were sent during the last 100 seconds. */
     private static final String SEND_MANY = """
-            insert into event_receipts_outbox (receipt, consumer, target, due_at, check_at, changed_at)
-            select gen_random_uuid(), 'ordered@1', 'ordered', at, at, at
+            insert into event_receipts_outbox (receipt, consumer, due_at, check_at, changed_at)
+            select gen_random_uuid(), 'ordered@1', at, at, at
             from (select now() - n * interval '1 millisecond' as at from generate_series(100000, 1, -1) n) times;
             update event_receipts_outbox set state = 'sending', due_at = due_at + interval '1 minute', check_at = null
             where state = 'pending';

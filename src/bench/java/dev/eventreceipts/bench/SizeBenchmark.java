@@ -49,10 +49,10 @@ final class SizeBenchmark {
                 all.forEach(PackagedReceiver::awaitReadiness);
                 measureDeliveries(all, databases);
                 // the first loads classes; the second matches most of the messages
-                for (String messages : List.of("mail&outcome=uncertain", "billing")) {
+                for (String messages : List.of("mail@1&outcome=uncertain", "billing@1")) {
                     measure(
                             large.client(),
-                            "POST /messages/retry?target=" + messages + " {\"reason\":\"repaired\"}",
+                            "POST /messages/retry?consumer=" + messages + " {\"reason\":\"repaired\"}",
                             1);
                 }
             }

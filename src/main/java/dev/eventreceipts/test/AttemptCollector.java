@@ -1,6 +1,6 @@
 package dev.eventreceipts.test;
 
-import dev.eventreceipts.outbound.outbox.AttemptEnded;
+import dev.eventreceipts.outbound.worker.AttemptEnded;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.eventreceipts.test;
 
-import dev.eventreceipts.outbound.outbox.AttemptEnded;
 import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.outbound.worker.AttemptEnded;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.eventreceipts.test;
 
-import dev.eventreceipts.outbound.outbox.TestKitOperations;
+import dev.eventreceipts.operations.message.TestKitOperations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

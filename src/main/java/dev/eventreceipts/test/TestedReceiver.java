@@ -1,7 +1,7 @@
 package dev.eventreceipts.test;
 
 import dev.eventreceipts.autoconfigure.ReceiverContext;
-import dev.eventreceipts.outbound.outbox.AttemptEnded;
+import dev.eventreceipts.outbound.worker.AttemptEnded;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.host.HostDatabase;
 import jakarta.servlet.ServletException;

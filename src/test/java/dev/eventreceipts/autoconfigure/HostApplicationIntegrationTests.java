@@ -12,7 +12,7 @@ import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
-import dev.eventreceipts.outbound.outbox.Outbox;
+import dev.eventreceipts.outbound.worker.WorkerManager;
 import dev.eventreceipts.test.TestReceipts;
 import io.cloudevents.CloudEvent;
 import java.io.IOException;
@@ -438,7 +438,8 @@ class HostApplicationIntegrationTests {
         await().until(GATE::hasQueuedThreads);
         CompletableFuture<String> late = new CompletableFuture<>();
         application.getBean(Mailer.class).afterStop = () -> late.complete(deliver("first", "order"));
-        Outbox outbox = application.getBean(ReceiverContext.class).context().getBean(Outbox.class);
+        WorkerManager outbox =
+                application.getBean(ReceiverContext.class).context().getBean(WorkerManager.class);
 
         CompletableFuture<Void> closed = CompletableFuture.runAsync(application::close);
         await().until(() -> !outbox.isRunning());

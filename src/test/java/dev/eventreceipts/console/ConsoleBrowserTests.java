@@ -126,7 +126,7 @@ class ConsoleBrowserTests {
         PAGES.put("chart", "/console/chart");
         pay("{\"schemaVersion\":1,\"amount\":1,\"customer\":{\"id\":\"cus_1\"}}", 201);
         String failed = await().until(
-                        () -> receiver.get("/target-failures").find("/items/0/lastFailed/0/event/id"),
+                        () -> receiver.get("/backlogs").find("/items/0/failures/0/newest/event/id"),
                         Optional::isPresent)
                 .orElseThrow();
         PAGES.put("consumer-waiting", "/console/consumer?id=payments%401&outcome=retrying");

@@ -461,18 +461,18 @@ class ConsoleIntegrationTests {
             // a decision skips messages that changed while their page was rendered
             await().until(() ->
                     !receiver.get("/shop/messages?outcome=failed").items().isEmpty());
-            HtmlPage consumer = open(browser, "/console/consumer?target=parcels");
+            HtmlPage consumer = open(browser, "/console/consumer?id=parcels@1");
             assertThat(consumer.asNormalizedText()).contains("parcels", "failed", "status 422");
             assertThat(open(browser, "/console").asNormalizedText()).contains("to parcels", "1 failed");
             assertThat(export(consumer.getAnchorByText("1 failed").click(), "CSV"))
-                    .contains("\"parcels\",\"failed\"");
-            consumer = open(browser, "/console/consumer?target=parcels");
+                    .contains("\"failed\",\"1\",\"status 422\"");
+            consumer = open(browser, "/console/consumer?id=parcels@1");
             HtmlInput reason = consumer.getElementByName("reason");
             reason.type("a test parcel");
             HtmlPage decided = button(consumer, "Dismiss 1 failed event").click();
             assertThat(decided.asNormalizedText()).contains("No unfinished events are left");
             assertThat(open(browser, "/console/activity").asNormalizedText())
-                    .contains("dismissed an event: “a test parcel”", " for parcels");
+                    .contains("dismissed an event: “a test parcel”", " for parcels@1");
             assertActivityLeadsToPages(browser);
             assertThat(export(open(browser, "/console/activity"), "JSON lines"))
                     .contains("\"reason\":\"a test parcel\"");

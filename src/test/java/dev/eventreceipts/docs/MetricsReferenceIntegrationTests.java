@@ -62,7 +62,7 @@ class MetricsReferenceIntegrationTests {
             Set<String> declared = findNamesInSources();
             Map<String, Meter.Id> meters = new TreeMap<>();
             await().untilAsserted(() -> {
-                running.runTasksOf("OutboxMetrics");
+                running.runTasksOf("BacklogMetrics");
                 running.bean(MeterRegistry.class)
                         .forEachMeter(meter -> meters.put(meter.getId().getName(), meter.getId()));
                 meters.keySet().retainAll(declared);

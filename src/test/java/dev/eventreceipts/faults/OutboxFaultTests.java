@@ -226,7 +226,7 @@ class OutboxFaultTests {
         jdbc.sql("select receipt from handled").query(row -> {
             rows.merge(row.getString(1), 1, Integer::sum);
         });
-        jdbc.sql("select receipt, target, state from event_receipts_outbox").query(row -> {
+        jdbc.sql("select receipt, consumer, state from event_receipts_outbox").query(row -> {
             String receipt = row.getString(1);
             String target = row.getString(2);
             String state = row.getString(3);

@@ -122,22 +122,23 @@ class RolloutFaultTests {
      */
     private void assertThatMessagesArriveOrAreAnIncident(JdbcClient jdbc, ReceiverClient receiver) {
         String unfinished = """
-                select distinct target from event_receipts_outbox where state <> 'confirmed'
-                    and (target, state, coalesce(result, ''))
+                select distinct consumer from event_receipts_outbox where state <> 'confirmed'
+                    and (consumer, state, coalesce(result, ''))
                         <> ('changed-listener', 'failed', 'the event no longer fits the listener')""";
         await().atMost(Duration.ofMinutes(3)).untilAsserted(() -> {
             assertThat(jdbc.sql(unfinished).query(String.class).list())
-                    .containsExactlyInAnyOrder("added-listener", "new-target");
-            assertThat(receiver.get("/target-failures").text())
-                    .contains("no running instance has added-listener", "no running instance has new-target");
+                    .containsExactlyInAnyOrder("added-listener", "added-file");
+            assertThat(receiver.get("/backlogs").items())
+                    .map(backlog -> backlog.at("/missingTarget/consumer").asString(""))
+                    .contains("added-listener", "added-file");
         });
-        String confirmed = "select receipt from event_receipts_outbox where state = 'confirmed' and target like ?";
+        String confirmed = "select receipt from event_receipts_outbox where state = 'confirmed' and consumer like ?";
         assertThat(jdbc.sql("select receipt from handled").query(String.class).list().stream()
                         .sorted())
                 .isEqualTo(jdbc.sql(confirmed).param("%-listener").query(String.class).list().stream()
                         .sorted()
                         .toList());
-        assertThat(jdbc.sql(confirmed).param("%-target").query(String.class).list())
+        assertThat(jdbc.sql(confirmed).param("%-file").query(String.class).list())
                 .isNotEmpty()
                 .allMatch(receipt -> receiptsAtTarget.contains('"' + receipt + '"'));
     }

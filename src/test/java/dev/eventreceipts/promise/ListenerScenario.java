@@ -379,11 +379,11 @@ final class ListenerScenario implements AutoCloseable {
     }
 
     private void finishMessages() {
-        String unfinished = "select distinct target, state from event_receipts_outbox where state <> 'confirmed'";
+        String unfinished = "select distinct consumer, state from event_receipts_outbox where state <> 'confirmed'";
         await().atMost(BEFORE_LEASE_EXPIRES).untilAsserted(() -> {
-            for (String target : jdbc.queryForList(
-                    "select distinct target from event_receipts_outbox where state = 'failed'", String.class)) {
-                operator().postJson("/messages/retry?outcome=failed&target=" + target, "{\"reason\":\"test\"}");
+            for (String consumer : jdbc.queryForList(
+                    "select distinct consumer from event_receipts_outbox where state = 'failed'", String.class)) {
+                operator().postJson("/messages/retry?outcome=failed&consumer=" + consumer, "{\"reason\":\"test\"}");
             }
             assertThat(jdbc.queryForList(unfinished)).isEmpty();
         });

@@ -239,7 +239,7 @@ final class WebhookScenario implements AutoCloseable {
     private void finishMessages() {
         String unfinished = "select receipt from event_receipts_outbox where state <> 'confirmed'";
         await().atMost(BEFORE_LEASE_EXPIRES).untilAsserted(() -> {
-            operator.postJson("/messages/retry?target=forward-stripe&outcome=failed", REASON);
+            operator.postJson("/messages/retry?consumer=forward-stripe&outcome=failed", REASON);
             assertThat(running.bean(JdbcTemplate.class).queryForList(unfinished))
                     .isEmpty();
         });

@@ -2,8 +2,8 @@ package dev.eventreceipts.test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.outbound.outbox.AttemptEnded;
 import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.outbound.worker.AttemptEnded;
 import java.time.Duration;
 import java.util.Set;
 import java.util.UUID;

@@ -12,8 +12,8 @@ import dev.eventreceipts.RetryLaterException;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.autoconfigure.ReceiverContext;
 import dev.eventreceipts.fixtures.PostgresServer;
-import dev.eventreceipts.outbound.outbox.Outbox;
 import dev.eventreceipts.outbound.outbox.PauseService;
+import dev.eventreceipts.outbound.worker.WorkerManager;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,6 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestContextManager;
-import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.transaction.annotation.Transactional;
 
 /** Further attempts within a test, and the cleanup after it. */
@@ -273,10 +272,7 @@ class RetryTestingIntegrationTests {
     }
 
     private boolean isCircuitBreakerOpen() {
-        String target = jdbc().queryForObject(
-                        "select max(target) from event_receipts_outbox where consumer = 'call-api'", String.class);
-        return Boolean.TRUE.equals(ReflectionTestUtils.invokeMethod(
-                receiver.context().getBean(Outbox.class), "isCircuitBreakerOpen", String.valueOf(target)));
+        return receiver.context().getBean(WorkerManager.class).isCircuitBreakerOpen("call-api");
     }
 
     private List<String> states() {

@@ -19,6 +19,19 @@ public record Contracts(List<ConsumerContract> all) {
         return all.stream().filter(contract -> contract.id().equals(consumer)).findFirst();
     }
 
+    /** The name of a consumer's target; empty if the consumer has no contract, or if its contract names no target. */
+    public Optional<String> findTarget(String consumer) {
+        return find(consumer).map(ConsumerContract::deliverTo);
+    }
+
+    /** The ids of the consumers whose contracts name a target. */
+    public List<String> consumersWithTarget() {
+        return all.stream()
+                .filter(contract -> contract.deliverTo() != null)
+                .map(ConsumerContract::id)
+                .toList();
+    }
+
     /**
      * The verdict of each consumer that subscribes to the event; empty where none does.
      *

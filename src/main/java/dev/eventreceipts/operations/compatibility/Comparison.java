@@ -132,8 +132,9 @@ final class Comparison {
                                     .collect(Collectors.joining(", "))));
         }
         if (othersRejected > 0) {
-            sentences.add("%s would reject %,d events that are accepted today, although it filters them or does not subscribe to them."
-                    .formatted(candidate.id(), othersRejected));
+            sentences.add(
+                    "%s would reject %,d events that are accepted today, although it filters them or does not subscribe to them."
+                            .formatted(candidate.id(), othersRejected));
         }
         return sentences.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", sentences));
     }

@@ -15,21 +15,20 @@ import org.jspecify.annotations.Nullable;
  * @param duration null if the attempt was lost, which means that its lease expired without a result
  * @param failure what the sender has thrown
  */
-record Attempt(
+public record Attempt(
         OutboxMessage message,
         AttemptResult result,
         Instant startedAt,
         @Nullable Duration duration,
         @Nullable Throwable failure) {
 
-    MessageState nextState(Target target) {
-        return result.nextState(failures(), target.isIdempotent());
+    public MessageState nextState() {
+        return result.nextState(failures(), message.wentToIdempotentTarget());
     }
 
     /** The time until the next attempt; null unless the message is pending. */
-    @Nullable
-    Duration delay(Target target) {
-        return nextState(target) == MessageState.PENDING
+    public @Nullable Duration delay(Target target) {
+        return nextState() == MessageState.PENDING
                 ? Collections.max(List.of(findQuietTime(target), result.delay(stepOfBackoff())))
                 : null;
     }
@@ -66,7 +65,7 @@ record Attempt(
         if (isLost()) { // The attempt's lease has expired, so its timeout has passed too.
             return Duration.ZERO;
         }
-        boolean mayStillRun = result.mayStillRun() || nextState(target) == MessageState.UNCERTAIN;
+        boolean mayStillRun = result.mayStillRun() || nextState() == MessageState.UNCERTAIN;
         return mayStillRun ? target.timeout() : Duration.ZERO;
     }
 
@@ -86,14 +85,8 @@ record Attempt(
         return duration == null;
     }
 
-    boolean isShorterThan(Duration limit) {
+    public boolean isShorterThan(Duration limit) {
         return duration != null && duration.compareTo(limit) < 0;
-    }
-
-    AttemptEnded toEvent(Target target) {
-        Throwable thrown = failure == null ? null : Failures.unwrap(failure);
-        return new AttemptEnded(
-                message.id(), nextState(target), result.summary(), result.answer(), thrown, result.isPostponed());
     }
 
     /** The message's history with this attempt, as JSON. */

@@ -46,6 +46,10 @@ public record AttemptResult(
     /** The backoff: seconds until the next attempt, for each step. The last value repeats. */
     private static final List<Integer> DELAY_SECONDS = List.of(1, 5, 30, 120, 600, 1800, 3600);
 
+    /** The result of an attempt whose instance was killed or cut off, and that may therefore have had its effect. */
+    public static final AttemptResult LOST =
+            of("sent, no result: the receiver was stopped", Outcome.UNKNOWN, Availability.AVAILABLE);
+
     public enum Outcome {
         /** The target has processed the message. */
         CONFIRMED,
@@ -104,15 +108,15 @@ public record AttemptResult(
     }
 
     /** Whether the target has postponed the message, and wants no others either. */
-    boolean isRateLimited() {
+    public boolean isRateLimited() {
         return isPostponed() && availability == Availability.UNAVAILABLE;
     }
 
-    boolean isFailure() {
+    public boolean isFailure() {
         return !isConfirmed() && !isPostponed();
     }
 
-    boolean isConfirmed() {
+    public boolean isConfirmed() {
         return outcome == Outcome.CONFIRMED;
     }
 

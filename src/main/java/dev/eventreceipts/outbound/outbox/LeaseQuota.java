@@ -1,10 +1,10 @@
 package dev.eventreceipts.outbound.outbox;
 
 /** How many messages a lease may cover from one queue. */
-record LeaseQuota(Queue queue, int limit) {
+public record LeaseQuota(Queue queue, int limit) {
 
     /** The pending messages of a target form two queues. In both, the message that was due first goes first. */
-    enum Queue {
+    public enum Queue {
         /** Messages without an attempt, and those that an operator has retried or resent. */
         NEW,
         /** Messages that wait after a failed attempt. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
 
 /**
- * The messages that a {@link Sender} gets at once. That is one message, unless a listener has a
+ * The messages that a {@code Sender} gets at once. That is one message, unless a listener has a
  * {@linkplain Sender#batchSize batch size}. They are confirmed together or not at all.
  */
 public record MessageBatch(List<Item> items) {
@@ -18,7 +18,7 @@ public record MessageBatch(List<Item> items) {
      * The result of a message whose batch has failed. The batch does not count as an attempt, and the message is next
      * sent alone.
      */
-    static final String ROLLED_BACK = "rolled back with its batch";
+    public static final String ROLLED_BACK = "rolled back with its batch";
 
     /** @param span of this message's attempt; the target continues its trace */
     public record Item(OutboxMessage message, EventSpan span) {}
@@ -36,11 +36,11 @@ public record MessageBatch(List<Item> items) {
      * failure does not count towards their attempts. That includes a postponement, unless a rate limit makes all of
      * them wait first.
      */
-    boolean isRolledBackBy(AttemptResult result) {
+    public boolean isRolledBackBy(AttemptResult result) {
         return isShared() && !result.isConfirmed() && !result.isRateLimited();
     }
 
-    List<OutboxMessage> messages() {
+    public List<OutboxMessage> messages() {
         return items.stream().map(Item::message).toList();
     }
 
@@ -67,7 +67,7 @@ public record MessageBatch(List<Item> items) {
     }
 
     /** The attempt of each message, with an equal share of the time since {@code start}. */
-    List<Attempt> toAttempts(AttemptResult result, Instant start, @Nullable Throwable failure) {
+    public List<Attempt> toAttempts(AttemptResult result, Instant start, @Nullable Throwable failure) {
         Duration share = Duration.ofNanos(Duration.between(start, Instant.now()).toNanos() / items.size());
         return items.stream()
                 .map(item -> new Attempt(item.message, result, start, share, failure))

@@ -14,7 +14,7 @@ public record OutcomeCounts(CappedCount pending, CappedCount retrying, CappedCou
 
     public static final OutcomeCounts NONE = new OutcomeCounts(ZERO, ZERO, ZERO, ZERO);
 
-    static final List<EventOutcome> UNFINISHED =
+    public static final List<EventOutcome> UNFINISHED =
             List.of(EventOutcome.PENDING, EventOutcome.RETRYING, EventOutcome.FAILED, EventOutcome.UNCERTAIN);
 
     /** The counts of events that all have the same outcome. */
@@ -40,7 +40,7 @@ public record OutcomeCounts(CappedCount pending, CappedCount retrying, CappedCou
      *
      * @param onTheWay how many events are pending or retrying
      */
-    OutcomeCounts withPendingAmong(CappedCount onTheWay) {
+    public OutcomeCounts withPendingAmong(CappedCount onTheWay) {
         boolean areCountless = onTheWay.isCapped() && !retrying.isCapped();
         CappedCount rest = areCountless ? onTheWay : new CappedCount(Math.max(0, onTheWay.value() - retrying.value()));
         return new OutcomeCounts(rest, retrying, failed, uncertain);
@@ -72,7 +72,7 @@ public record OutcomeCounts(CappedCount pending, CappedCount retrying, CappedCou
     }
 
     /** For example, "51 retrying, 14 failed". */
-    String describe() {
+    public String describe() {
         return byOutcome().entrySet().stream()
                 .map(count -> count.getValue() + " " + count.getKey())
                 .collect(Collectors.joining(", "));

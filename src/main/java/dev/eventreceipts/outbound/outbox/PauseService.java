@@ -44,7 +44,7 @@ public class PauseService implements SmartInitializingSingleton {
             Instant since,
             @Nullable String reason) {
 
-        String describe() {
+        public String describe() {
             String why = StringUtils.hasText(reason)
                     ? ", with the reason \"%s\""
                             .formatted(StringUtils.truncate(reason.replaceAll("\\p{Cntrl}+", " "), 500))
@@ -124,7 +124,7 @@ public class PauseService implements SmartInitializingSingleton {
         database.runInWriteTransaction(() -> jdbc.update(update, consumer, SqlValues.timestamp(resumedAt)));
     }
 
-    List<Pause> findAll() {
+    public List<Pause> findAll() {
         return jdbc.query(
                 "select consumer, operator, changed_at, reason from event_receipts_pause where paused",
                 (row, number) -> new Pause(
@@ -151,7 +151,7 @@ public class PauseService implements SmartInitializingSingleton {
     }
 
     /** Whether the paused consumer no longer exists, for example after a rollback. */
-    boolean hasConsumerEnded(Pause pause) {
+    public boolean hasConsumerEnded(Pause pause) {
         return contracts.freshIfAvailable().find(pause.consumer).isEmpty();
     }
 

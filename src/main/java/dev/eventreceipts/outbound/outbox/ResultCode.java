@@ -25,7 +25,7 @@ public enum ResultCode {
         this.value = value;
     }
 
-    String value() {
+    public String value() {
         return value;
     }
 

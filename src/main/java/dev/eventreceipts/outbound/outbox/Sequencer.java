@@ -31,7 +31,7 @@ import org.springframework.stereotype.Component;
  * what is committed, and works for each consumer on one instance at a time.
  */
 @Component
-class Sequencer {
+public class Sequencer {
 
     private static final int BATCH = 500;
 
@@ -113,16 +113,10 @@ class Sequencer {
      * @param hasMore whether more keys need a check now
      * @param isBlocked whether keys still need a check because another transaction has a lock
      */
-    record Progress(boolean hasMore, boolean isBlocked, List<UUID> superseded) {
+    public record Progress(boolean hasMore, boolean isBlocked, List<UUID> superseded) {
 
-        static final Progress NONE = new Progress(false, false, List.of());
+        public static final Progress NONE = new Progress(false, false, List.of());
         static final Progress BLOCKED = new Progress(false, true, List.of());
-
-        Progress plus(Progress other) {
-            List<UUID> both = new ArrayList<>(superseded);
-            both.addAll(other.superseded);
-            return new Progress(hasMore || other.hasMore, isBlocked || other.isBlocked, both);
-        }
     }
 
     /**
@@ -142,7 +136,7 @@ class Sequencer {
     /**
      * Records that the consumer has ordered messages. They can remain after the order was removed from its contract.
      */
-    void noteOrderedMessages(String consumer) {
+    public void noteOrderedMessages(String consumer) {
         consumersWithOrderedMessages.add(consumer);
     }
 

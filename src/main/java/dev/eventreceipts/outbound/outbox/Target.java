@@ -2,7 +2,7 @@ package dev.eventreceipts.outbound.outbox;
 
 import java.time.Duration;
 
-/** What the outbox needs to know about a target. The target's {@link Sender} knows how to reach it. */
+/** What the outbox needs to know about a target. The target's {@code Sender} knows how to reach it. */
 public interface Target {
 
     /** The name that contracts use in {@code deliver-to}. */
@@ -11,7 +11,7 @@ public interface Target {
     /** How long an attempt may take. */
     Duration timeout();
 
-    /** How many attempts each instance makes at the same time. */
+    /** How many attempts each instance makes at the same time for each consumer. */
     int concurrency();
 
     /** Whether the target may get a message again after an unknown outcome. */

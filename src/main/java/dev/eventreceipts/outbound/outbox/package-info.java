@@ -1,23 +1,10 @@
 /**
- * The transactional outbox: it sends each recorded event to the target of its consumer, retries, and stores the
- * results. It knows no transport: the package {@code sender} supplies a {@link Sender} for each {@link Target}.
+ * The table of the transactional outbox: a message for each recorded event that must reach a consumer, with its states,
+ * its order and the consumer's pause. All SQL for these tables is here. The package {@code worker} sends the messages,
+ * and {@code operations.message} shows them to operators.
  *
- * <h2>How a message is sent</h2>
- *
- * <ol>
- *   <li>The transaction that records a receipt also inserts a {@code pending} message, if the contract names a target.
- *       {@link OutboxMessageTable} supplies that part of it.
- *   <li>{@link Outbox} runs a {@link TargetWorker} for each target, and wakes it up after that commit. Once a second,
- *       the {@link Poller} finds the targets with other work, such as retries and the messages of other instances.
- *   <li>The worker asks its {@link LeasePlanner} how many messages the target may get. New messages go before retries,
- *       and a target whose {@link CircuitBreaker} is open gets only probes.
- *   <li>{@link OutboxStore} leases that many due messages. They are {@code sending} now, so no other instance sends
- *       them.
- *   <li>{@link AttemptRunner} makes an {@link Attempt} for each message by calling the {@link Sender}, in one of the
- *       target's <em>slots</em>: a target has as many slots, each with a thread, as its {@code concurrency} allows.
- *   <li>The worker stores the result in its next round. That {@link AttemptResult} decides the message's next
- *       {@link MessageState}.
- * </ol>
+ * <p>The consumer is the outbox's only key. A message does not name its target, so it goes to whichever target the
+ * consumer's active contract names when a worker leases it.
  *
  * <pre>
  * pending --lease--&gt; sending --+--&gt; confirmed  the target has processed it
@@ -26,24 +13,19 @@
  *                              +--&gt; uncertain  nobody knows, and it must not get the message twice
  * </pre>
  *
- * <p>For a handler, which is a listener or an {@code EventHandler}, the last step differs: {@code HandlerSender}
- * confirms the message in the handler's own transaction, so that the handler's changes happen exactly once. Several
- * messages may share that transaction as a {@link MessageBatch}. If an instance is killed between the lease and the
- * result, the lease expires, and any worker of that target stores that the attempt was lost.
- *
- * <h2>Around that</h2>
- *
  * <ul>
+ *   <li>{@link OutboxMessageTable} inserts a message in the transaction that records its receipt.
  *   <li>{@link Sequencer}: a message with an ordering key is inserted as {@code waiting}, and becomes pending when it
  *       is next.
- *   <li>{@link DecisionService}: an operator retries, resends, confirms or dismisses messages.
- *   <li>{@link MessageRouter}: messages follow their consumer when its contract names another target.
+ *   <li>{@link Poller} finds the consumers that have due messages.
+ *   <li>{@link OutboxStore} leases messages, and stores each {@link Attempt}, whose {@link AttemptResult} decides the
+ *       next {@link MessageState}.
+ *   <li>{@link DecisionStore} changes the messages that an operator has decided about.
  *   <li>{@link MessageRetention}: unfinished messages keep their events from expiring.
- *   <li>{@link MessageSearch}, {@link TargetStatusService}, {@link OutboxDetector} and {@link OutboxMetrics} only read.
+ *   <li>{@link MessageRepository}, {@link MessageQueries} and {@link ConsumerResultQueries} only read.
  * </ul>
  *
- * <p>This package owns the tables {@code event_receipts_outbox} and {@code event_receipts_sequencer}. Every update of a
- * message is in {@link MessageUpdater}.
+ * <p>Every update of a message is in {@link MessageUpdater}, which is private to this package.
  */
 @NullMarked
 package dev.eventreceipts.outbound.outbox;

@@ -16,8 +16,8 @@ import dev.eventreceipts.outbound.outbox.Failures;
 import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.OutboxStore;
-import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
+import dev.eventreceipts.outbound.worker.Sender;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,8 +48,8 @@ import tools.jackson.databind.node.MissingNode;
  * <p>Each transaction runs on a new thread, so that a call that has timed out can be aborted and its slot reused. If
  * the call ignores the interrupt, it is a {@linkplain HangingCalls hanging call}. Until it returns, the handler is not
  * called again for the same message. The exception is a batch of several messages: they are retried one by one, so that
- * only the message that hangs is delayed. A handler with too many hanging calls gets no messages, so that it cannot use
- * up the application's threads or connections.
+ * only the message that hangs is delayed. A consumer with too many hanging calls gets no messages, so that it cannot
+ * use up the application's threads or connections.
  */
 final class HandlerSender implements Sender {
 
@@ -119,19 +119,19 @@ final class HandlerSender implements Sender {
     }
 
     @Override
-    public int reserve(int wanted) throws InterruptedException {
+    public int reserve(String consumer, int wanted) throws InterruptedException {
         hanging.removeReturned();
         if (!usesPoolShare()) {
-            return hanging.areTooManyFor(target.concurrency()) ? 0 : wanted;
+            return hanging.areTooManyFor(consumer, target.concurrency()) ? 0 : wanted;
         }
-        int slots = Math.min(target.concurrency(), transactions.share().maxPerHandler());
-        return hanging.areTooManyFor(slots) ? 0 : transactions.share().reserve(target.name(), wanted);
+        int slots = Math.min(target.concurrency(), transactions.share().maxPerConsumer());
+        return hanging.areTooManyFor(consumer, slots) ? 0 : transactions.share().reserve(consumer, wanted);
     }
 
     @Override
-    public void release(int slots) {
+    public void release(String consumer, int slots) {
         if (usesPoolShare()) {
-            transactions.share().release(target.name(), slots);
+            transactions.share().release(consumer, slots);
         }
     }
 
@@ -212,7 +212,7 @@ final class HandlerSender implements Sender {
         execution.abort();
         // If the batch has several messages, it is unknown which one has caused the timeout.
         OutboxMessage cause = batch.isShared() ? null : batch.single().message();
-        hanging.add(execution, cause);
+        hanging.add(execution, batch.items().get(0).message().consumer(), cause);
         if (execution.hasSucceeded()) {
             logTimeoutAfterCommit(batch, location);
             return mode.success();

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,13 +48,14 @@ final class HandlerTransactionFactory {
     private final PoolShare share;
     private final HandlerExecution.ThreadSettings threads;
 
-    /** @param handlers how many handlers share the pool */
-    HandlerTransactionFactory(Host host, DataSource database, int handlers, boolean allowsInterrupts) {
+    /** @param hasSeveralConsumers whether more than one consumer uses the pool */
+    HandlerTransactionFactory(
+            Host host, DataSource database, BooleanSupplier hasSeveralConsumers, boolean allowsInterrupts) {
         this.application = host.context();
         this.database = database;
         this.manager = application.getBean(PlatformTransactionManager.class);
         this.poolSize = findPoolSize();
-        this.share = new PoolShare(poolSize, handlers);
+        this.share = new PoolShare(poolSize, hasSeveralConsumers);
         this.threads = new HandlerExecution.ThreadSettings(application.getClassLoader(), allowsInterrupts);
     }
 
@@ -109,7 +111,7 @@ final class HandlerTransactionFactory {
                         + " spring.datasource.hikari.maximum-pool-size to {} or more",
                 share.size(),
                 poolSize,
-                share.maxPerHandler(),
+                share.maxPerConsumer(),
                 target,
                 target.concurrency(),
                 share.poolSizeFor(target.concurrency()));

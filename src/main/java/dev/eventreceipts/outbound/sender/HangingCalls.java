@@ -2,6 +2,7 @@ package dev.eventreceipts.outbound.sender;
 
 import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
+import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -16,7 +17,9 @@ final class HangingCalls {
 
     /** @param message the message that must not be sent again until this call returns; null if there is none */
     private record Call(
-            HandlerExecution execution, @Nullable UUID message) {
+            HandlerExecution execution,
+            String consumer,
+            @Nullable UUID message) {
 
         boolean holdsBack(MessageBatch batch) {
             return batch.items().stream().anyMatch(item -> item.message().id().equals(message));
@@ -24,8 +27,8 @@ final class HangingCalls {
     }
 
     /** @param cause the message on which the call hangs; null if that is unknown */
-    void add(HandlerExecution execution, @Nullable OutboxMessage cause) {
-        calls.add(new Call(execution, cause == null ? null : cause.id()));
+    void add(HandlerExecution execution, String consumer, @Nullable OutboxMessage cause) {
+        calls.add(new Call(execution, consumer, cause == null ? null : cause.id()));
     }
 
     void removeReturned() {
@@ -38,17 +41,16 @@ final class HangingCalls {
     }
 
     /**
-     * Whether so many calls hang that the handler must get no more messages: ten times its concurrency ({@code slots}).
-     * For calls that hang outside the receiver's transaction, the limit is the concurrency itself, because each of
-     * those may still hold a connection.
+     * Whether so many calls of a consumer hang that it must get no more messages: ten times its concurrency
+     * ({@code slots}). For calls that hang outside the receiver's transaction, the limit is the concurrency itself,
+     * because each of those may still hold a connection.
      */
-    boolean areTooManyFor(int slots) {
-        return calls.size() >= slots * MAX_PER_SLOT || countOutsideTransaction() >= slots;
-    }
-
-    private long countOutsideTransaction() {
-        return calls.stream()
+    boolean areTooManyFor(String consumer, int slots) {
+        List<Call> own =
+                calls.stream().filter(call -> call.consumer.equals(consumer)).toList();
+        long outsideTransaction = own.stream()
                 .filter(call -> call.execution.isOutsideTransaction())
                 .count();
+        return own.size() >= slots * MAX_PER_SLOT || outsideTransaction >= slots;
     }
 }

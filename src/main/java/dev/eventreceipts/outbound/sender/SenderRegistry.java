@@ -7,9 +7,9 @@ import dev.eventreceipts.core.producer.ProviderSecretResolver;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.ForwardContractSource;
 import dev.eventreceipts.outbound.outbox.OutboxStore;
-import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.outbox.Target;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
+import dev.eventreceipts.outbound.worker.Sender;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
@@ -90,7 +90,10 @@ class SenderRegistry implements Sender.Source, AutoCloseable {
         }
         if (!handlers.isEmpty()) {
             HandlerTransactionFactory transactions = new HandlerTransactionFactory(
-                    host, dataSource, handlers.size(), database.dialect().allowsInterrupts());
+                    host,
+                    dataSource,
+                    () -> hasSeveralConsumers(handlers, contracts),
+                    database.dialect().allowsInterrupts());
             Map<String, Handler> byName = findHandlers(sources);
             EventInterceptor interceptor = findInterceptor(host);
             List<TargetSettings> limitedByPool = new ArrayList<>();
@@ -104,6 +107,16 @@ class SenderRegistry implements Sender.Source, AutoCloseable {
             }
             transactions.warnAboutLimits(limitedByPool);
         }
+    }
+
+    /** Each handler counts as at least one consumer, and several contracts may name the same handler. */
+    private static boolean hasSeveralConsumers(List<TargetSettings> handlers, ContractRegistry contracts) {
+        String first = handlers.get(0).name();
+        return handlers.size() > 1
+                || contracts.lastLoaded().all().stream()
+                                .filter(each -> first.equals(each.deliverTo()))
+                                .count()
+                        > 1;
     }
 
     private static @Nullable EventInterceptor findInterceptor(Host host) {

@@ -1,6 +1,6 @@
 /**
  * The targets to which the outbox sends messages. {@link TargetProperties} describes them, and {@link SenderRegistry}
- * creates a {@link dev.eventreceipts.outbound.outbox.Sender} for each of them:
+ * creates a {@link dev.eventreceipts.outbound.worker.Sender} for each of them:
  *
  * <ul>
  *   <li>{@link HttpSender} posts to a URL. For {@code forward-to}, a {@link Forwarder} re-signs the stored request.

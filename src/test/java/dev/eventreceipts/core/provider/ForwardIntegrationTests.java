@@ -21,10 +21,10 @@ import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.fixtures.WebServer;
+import dev.eventreceipts.operations.message.BacklogService;
 import dev.eventreceipts.operations.retention.ManualRetention;
-import dev.eventreceipts.outbound.outbox.Sender;
 import dev.eventreceipts.outbound.outbox.Target;
-import dev.eventreceipts.outbound.outbox.TargetStatusService;
+import dev.eventreceipts.outbound.worker.Sender;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -289,14 +289,12 @@ class ForwardIntegrationTests {
             sendStripeEvent("accounts/busy", "secret-of-busy", ReceiverClient.newId());
         }
         String failures =
-                "select count(*) from event_receipts_outbox where target = 'forward-accounts' and failed_at is not null";
+                "select count(*) from event_receipts_outbox where consumer = 'forward-accounts' and failed_at is not null";
         await().until(() -> running.bean(JdbcTemplate.class).queryForObject(failures, Integer.class) >= 5);
 
-        assertThat(running.bean(TargetStatusService.class)
-                        .find("forward-accounts")
-                        .circuitBreakerOpen())
+        assertThat(running.bean(BacklogService.class).find("forward-accounts").circuitBreakerOpen())
                 .isFalse();
-        await().until(() -> ada.get("/messages?target=forward-accounts&outcome=retrying")
+        await().until(() -> ada.get("/messages?consumer=forward-accounts&outcome=retrying")
                 .text()
                 .contains("not sent: the tenant's URL"));
         sendStripeEvent("accounts/acme", "secret-of-acme", id);
@@ -375,8 +373,8 @@ class ForwardIntegrationTests {
         assertThat(request.isSigned("adyen", ADYEN_KEY)).isTrue();
     }
 
-    private static void awaitFailureWithoutRequest(ReceiverClient operator, String target) {
-        await().untilAsserted(() -> assertThat(operator.get("/messages?outcome=failed&target=" + target)
+    private static void awaitFailureWithoutRequest(ReceiverClient operator, String consumer) {
+        await().untilAsserted(() -> assertThat(operator.get("/messages?outcome=failed&consumer=" + consumer)
                         .text())
                 .contains("No request is stored for this event", "dismiss the message."));
     }
@@ -645,8 +643,9 @@ class ForwardIntegrationTests {
             }
             await().untilAsserted(() -> {
                 send(old, "github", "github", SECRET, Map.of("X-GitHub-Event", "push"), "{}");
-                assertThat(operator(old).get("/target-failures").text())
-                        .contains("no running instance has forward-github");
+                assertThat(operator(old).get("/backlogs").items())
+                        .map(backlog -> backlog.at("/missingTarget/target").asString(""))
+                        .contains("forward-github");
             });
         }
     }

@@ -231,8 +231,8 @@ class WebhookRetryIntegrationTests {
 
         assertThat(recorded.line()).isEqualTo("201 effect-recorded");
         assertThat(recorded.at("/event/id")).matches(id + "~\\p{XDigit}{16}");
-        assertThat(ada.get("/messages/" + recorded.at("/receipts/0/id")).at("/target"))
-                .isEqualTo("away");
+        assertThat(ada.get("/messages/" + recorded.at("/receipts/0/id")).at("/consumer"))
+                .isEqualTo("all");
         assertThat(ada.get(conflict).at("/resolution")).isEqualTo("resolved");
         String retry = stripe(200, 0).send().at("/rejection");
         assertThat(ada.postJson(retry + "/record-as-new", REASON).line()).isEqualTo(DUPLICATE);

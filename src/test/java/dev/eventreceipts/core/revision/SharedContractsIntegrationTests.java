@@ -244,15 +244,16 @@ class SharedContractsIntegrationTests {
             assertThat(old.deliver("other", 1).status()).isEqualTo(201);
             String message = "/messages/" + old.deliver("early", 1).at("/receipts/0/id");
 
-            assertThat(old.client.get("/target-failures").at("/items/0/causes/0/result"))
-                    .isEqualTo("no running instance has billing for the consumer early");
-            assertThat(read(browser, old, "/console")).contains("no running instance has billing");
+            assertThat(old.client.get("/backlogs").at("/items/0/missingTarget/target"))
+                    .isEqualTo("billing");
+            assertThat(read(browser, old, "/console"))
+                    .contains("no running instance has billing for the consumer early");
             assertThat(read(browser, old, "/console/consumer?id=early"))
                     .contains("Start an instance that has event-receipts.targets.billing");
 
             try (Node next = new Node(database, early, targetAt(billing))) {
                 await().until(() -> old.client.get(message).at("/outcome").equals("delivered"));
-                assertThat(old.client.get("/target-failures").items()).isEmpty();
+                assertThat(old.client.get("/backlogs").items()).isEmpty();
                 assertThat(read(browser, next, "/console/instances"))
                         .contains("2 running instances", "Target or listener billing\t2")
                         .contains(", process " + ProcessHandle.current().pid())

@@ -207,16 +207,17 @@ class IncidentRecoveryIntegrationTests {
     }
 
     private void billingHangs() throws Exception {
-        String title = "Events for billing are overdue";
+        String title = "Events for payments are overdue";
         pay(4);
         openIssues(1);
-        passTime("outbox", "due_at", "target = 'billing' and state = 'pending'");
+        passTime("outbox", "due_at", "consumer = 'payments' and state = 'pending'");
         eventually(() -> {
             passTime("incident", "started_at", "kind = 'consumer-stalled'");
             assertThat(findInChat(title)).isNotEmpty();
         });
 
-        assertThat(awaitOpened(title, "consumer-stalled", "critical", "billing").asNormalizedText())
+        assertThat(awaitOpened(title, "consumer-stalled", "critical", "payments")
+                        .asNormalizedText())
                 .contains(title, "An event of the consumer payments is still not delivered");
 
         billingMayRespond.complete(null);
@@ -266,7 +267,7 @@ class IncidentRecoveryIntegrationTests {
 
     private void billingGoesDownBesideUncertainMessages() throws Exception {
         String undecided = "Events of payments are failing";
-        String outage = "Events do not reach billing";
+        String outage = "Events of payments do not reach billing";
         String withEffect = payUntilUncertain(Billing.FAILS_AFTER_ITS_EFFECT);
         String withoutEffect = payUntilUncertain(Billing.FAILS_BEFORE_ITS_EFFECT);
         awaitOpened(undecided, "events-failing", "warning", "payments");
@@ -278,7 +279,7 @@ class IncidentRecoveryIntegrationTests {
             passTime("incident", "started_at", "kind = 'target-unreachable'");
             assertThat(chat).anyMatch(text -> text.contains(outage));
         });
-        HtmlPage page = awaitOpened(outage, "target-unreachable", "critical", "billing");
+        HtmlPage page = awaitOpened(outage, "target-unreachable", "critical", "payments");
         assertThat(page.asNormalizedText()).contains("status 407", "2 uncertain");
 
         billing = Billing.WORKS;

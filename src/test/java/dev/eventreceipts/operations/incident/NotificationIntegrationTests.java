@@ -347,10 +347,7 @@ class NotificationIntegrationTests {
         checkForChanges();
         assertThat(countNotificationsAbout(title)).isEqualTo(1);
         assertThat(List.of(
-                        log.getAll(),
-                        ada.get("/target-failures").text(),
-                        first.consolePage("/console/consumer?id="
-                                + ada.get("/messages?target=chat").at("/items/0/consumer"))))
+                        log.getAll(), ada.get("/backlogs").text(), first.consolePage("/console/consumer?id=incidents")))
                 .noneMatch(text -> text.contains("s3cr3t"));
 
         assertThat(first.consolePage("/console")).contains(title).containsPattern("Events: \\d+ failed\\.");
@@ -370,7 +367,7 @@ class NotificationIntegrationTests {
         send("mail");
 
         eventually(() -> {
-            backdate("outbox", "changed_at", "target = 'mail'");
+            backdate("outbox", "changed_at", "consumer = 'mail'");
             assertThat(messagesAbout("Events do not reach mail. The cause: not sent: no connection"))
                     .hasSize(1);
         });
@@ -463,7 +460,7 @@ class NotificationIntegrationTests {
 
     @Test
     void outageIsReportedBesideAFailedMessageWhichIsNoOutage() {
-        String outage = "Events do not reach billing";
+        String outage = "Events of bills do not reach billing";
         billingStatus = 422;
         send("bill");
         eventually(
@@ -482,12 +479,12 @@ class NotificationIntegrationTests {
         billingStatus = 200;
         send("bill");
         eventually(() -> assertThat(messagesAbout(outage)).hasSize(2));
-        assertThat(messagesAbout("Events of bills")).hasSize(1);
+        assertThat(messagesAbout("Events of bills are failing")).hasSize(1);
     }
 
     @Test
     void backlogOfAnOutageIsOnlyAWarningWhileMessagesSucceed(CapturedOutput log) {
-        String outage = "Events do not reach shipping";
+        String outage = "Events of parcels do not reach shipping";
         String update = "update event_receipts_outbox set %s where receipt = '%s'";
         List<String> ids = Stream.generate(() -> send("parcel").at("/receipts/0/id"))
                 .limit(5)
@@ -504,12 +501,12 @@ class NotificationIntegrationTests {
         PostgresServer.execute(database, update.formatted(confirmed, ids.get(1)));
         eventually(() -> assertThat(ada.get("/incidents").text()).doesNotContain(outage));
 
-        String stall = "Events for shipping are overdue";
+        String stall = "Events for parcels are overdue";
         assertThat(findOpen(first, stall).path("severity").asString()).isEqualTo("warning");
         assertThat(log.getOut()).doesNotContain("Events of parcels are failing");
-        backdate("outbox", "changed_at", "target = 'shipping' and state = 'confirmed'", "61 seconds");
+        backdate("outbox", "changed_at", "consumer = 'parcels' and state = 'confirmed'", "61 seconds");
         assertThat(findOpen(second, stall).path("severity").asString()).isEqualTo("critical");
-        PostgresServer.execute(database, "delete from event_receipts_outbox where target = 'shipping'");
+        PostgresServer.execute(database, "delete from event_receipts_outbox where consumer = 'parcels'");
     }
 
     /** The lease stands for a frozen instance, and the waiting message without a head for a release that is stuck. */

@@ -247,7 +247,7 @@ class SeverityRuleIntegrationTests {
         }
         try (var running = RunningReceiver.start(database, handlers, "--event-receipts.contracts=" + contracts)) {
             assertThat(findCriticalIn(running)).containsExactly("orders");
-            running.bean(JdbcTemplate.class).update("delete from event_receipts_outbox where target = 'broken'");
+            running.bean(JdbcTemplate.class).update("delete from event_receipts_outbox where consumer = 'orders'");
             await().until(() -> pages.contains(Notifier.CLOSED));
             assertThat(pages).containsExactly(Notifier.OPENED, Notifier.CLOSED);
         }

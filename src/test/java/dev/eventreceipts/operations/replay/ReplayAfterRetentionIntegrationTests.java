@@ -90,7 +90,7 @@ class ReplayAfterRetentionIntegrationTests {
     }
 
     @Test
-    void replayedEventStaysWithTheTargetThatHasConfirmedIt() {
+    void replayedEventIsNotSentAgainAfterTheTargetHasChanged() {
         changeContract("mail", "versions: [1]\ndeliver-to: old");
         String message = "/messages/"
                 + receiver.binary(id, ReceiverClient.data(1, "paid")).at("/receipts/0/id");
@@ -99,13 +99,14 @@ class ReplayAfterRetentionIntegrationTests {
         changeContract("billing", "versions: [1]");
         assertThat(receiver.binary(id, ReceiverClient.data(1, "paid")).line()).isEqualTo("201 effect-recorded");
         changeContract("mail", "versions: [1]\ndeliver-to: new");
+        String delivered = receiver.get(message).text();
 
         String replay = receiver.postJson("/replays", "{\"events\":{\"consumer\":\"mail\"}}")
                 .at("/href");
         await().until(() -> receiver.get(replay).state().equals("finished"));
 
         assertThat(receiver.get(message).at("/outcome")).isEqualTo("delivered");
-        assertThat(receiver.get(message).at("/target")).isEqualTo("old");
+        assertThat(receiver.get(message).text()).isEqualTo(delivered);
     }
 
     @Test

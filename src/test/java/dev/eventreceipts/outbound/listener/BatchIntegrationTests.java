@@ -12,7 +12,7 @@ import dev.eventreceipts.RateLimitedException;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.fixtures.PostgresServer;
-import dev.eventreceipts.outbound.outbox.Outbox;
+import dev.eventreceipts.outbound.worker.WorkerManager;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.FileNotFoundException;
@@ -141,7 +141,7 @@ class BatchIntegrationTests {
 
     @BeforeEach
     void reset() {
-        shared.bean(Outbox.class).stop();
+        shared.bean(WorkerManager.class).stop();
         shared.database().execute("""
                 delete from event_receipts_outbox;
                 delete from booking;
@@ -235,7 +235,7 @@ class BatchIntegrationTests {
             send(shared, "booked-alone", name);
         }
 
-        shared.bean(Outbox.class).start();
+        shared.bean(WorkerManager.class).start();
 
         awaitBooked(shared, "a", "b", "c");
         assertThat(shared.database().queryForList("select distinct xmin::text from booking"))
@@ -268,7 +268,7 @@ class BatchIntegrationTests {
         };
         send(shared, "booked-alone", "a");
 
-        shared.bean(Outbox.class).start();
+        shared.bean(WorkerManager.class).start();
 
         patiently().untilAsserted(() -> assertThat(booked(shared)).containsExactly("a"));
         assertThat(calls).hasSize(2);
@@ -309,11 +309,11 @@ class BatchIntegrationTests {
             firstLocks.await();
         };
         try (Deployment other = deploy(database, Shop.class)) {
-            other.bean(Outbox.class).stop();
+            other.bean(WorkerManager.class).stop();
             String[] names = {"a", "b", "c", "d", "e", "f"};
             sendBacklog(shared, names);
             patiently().until(() -> firstLocks.getCount() == 1);
-            other.bean(Outbox.class).start();
+            other.bean(WorkerManager.class).start();
 
             awaitBooked(shared, names);
             assertThat(log).containsPattern("A batch of .* has failed.*deadlock detected");
@@ -382,11 +382,11 @@ class BatchIntegrationTests {
     }
 
     private static void sendBacklog(Deployment deployment, String... names) throws Exception {
-        deployment.bean(Outbox.class).stop();
+        deployment.bean(WorkerManager.class).stop();
         for (String name : names) {
             send(deployment, name);
         }
-        deployment.bean(Outbox.class).start();
+        deployment.bean(WorkerManager.class).start();
     }
 
     private static void send(Deployment deployment, String name) throws Exception {

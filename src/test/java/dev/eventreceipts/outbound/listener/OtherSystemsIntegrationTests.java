@@ -14,7 +14,7 @@ import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.fixtures.WebServer;
-import dev.eventreceipts.outbound.outbox.Sender;
+import dev.eventreceipts.outbound.worker.Sender;
 import dev.eventreceipts.test.TestReceipts;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
@@ -424,7 +424,7 @@ class OtherSystemsIntegrationTests {
         sendMany("deaf", 1);
         awaitMessages("deaf", "failed_at is not null", 1);
 
-        assertThat(sender.reserve(1)).isZero();
+        assertThat(sender.reserve("deaf", 1)).isZero();
 
         mayReturn.complete(true);
         awaitMessages("deaf", "state = 'confirmed'", 1);

@@ -15,7 +15,7 @@ import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.operations.replay.DeploymentReplay;
 import dev.eventreceipts.operations.replay.RejectionResolver;
-import dev.eventreceipts.outbound.outbox.Outbox;
+import dev.eventreceipts.outbound.worker.WorkerManager;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -446,7 +446,7 @@ class PayloadChangeIntegrationTests {
         String database = PostgresServer.newDatabase();
         try (Deployment old = new Deployment(database, Before.class)) {
             try (Deployment next = new Deployment(database, After.class)) {
-                next.bean(Outbox.class).stop();
+                next.bean(WorkerManager.class).stop();
                 next.send(subscription(UPDATED, "sub_1", BASIL));
             }
             eventually(

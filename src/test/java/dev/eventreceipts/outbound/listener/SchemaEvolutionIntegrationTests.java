@@ -14,7 +14,7 @@ import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.operations.replay.DeploymentReplay;
-import dev.eventreceipts.outbound.outbox.Outbox;
+import dev.eventreceipts.outbound.worker.WorkerManager;
 import io.cloudevents.CloudEvent;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -216,7 +216,7 @@ class SchemaEvolutionIntegrationTests {
      * message that the new instance has left.
      */
     private void rollBackWithPendingMessages() {
-        newer().bean(Outbox.class).stop();
+        newer().bean(WorkerManager.class).stop();
         assertThat(send(older(), "failed-v2", VERSION_2)).isEqualTo(RECORDED);
         assertThat(send(older(), "blocked-v1", VERSION_1)).isEqualTo(RECORDED);
 

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
-import dev.eventreceipts.outbound.outbox.Outbox;
+import dev.eventreceipts.outbound.worker.WorkerManager;
 import dev.eventreceipts.support.host.Host;
 import java.security.GeneralSecurityException;
 import java.sql.Connection;
@@ -199,7 +199,7 @@ class SlowListenerIntegrationTests {
 
         // The last call times out after 2.5 seconds, which frees its slot.
         patiently().during(Duration.ofSeconds(5)).until(() -> {
-            deployment.bean(Outbox.class).probe("slow"); // The circuit breaker would make the test wait.
+            deployment.bean(WorkerManager.class).probe("slow"); // The circuit breaker would make the test wait.
             return listeners.started.get() >= limit;
         });
 
@@ -215,7 +215,7 @@ class SlowListenerIntegrationTests {
                                 .containsAnyOf("consumer-stalled", "target-unreachable"));
         listeners.gate.complete(true);
         patiently().until(() -> {
-            deployment.bean(Outbox.class).probe("slow");
+            deployment.bean(WorkerManager.class).probe("slow");
             return !handled().isEmpty();
         });
     }
@@ -246,8 +246,11 @@ class SlowListenerIntegrationTests {
                 taken.add(application().getBean(DataSource.class).getConnection());
             }
             patiently()
-                    .until(() ->
-                            !deployment.bean(Outbox.class).health().getStatus().equals(Status.UP));
+                    .until(() -> !deployment
+                            .bean(WorkerManager.class)
+                            .health()
+                            .getStatus()
+                            .equals(Status.UP));
 
             patiently().during(Duration.ofSeconds(4)).until(() -> {
                 send("quick", Behavior.RETURNS);

@@ -14,6 +14,7 @@ import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.WebServer;
+import dev.eventreceipts.operations.message.BacklogService;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +71,7 @@ abstract class AbstractOutboxIntegrationTests {
     JdbcTemplate jdbc;
 
     @ReceiverBean
-    TargetStatusService reports;
+    BacklogService reports;
 
     ReceiverClient receiver;
 

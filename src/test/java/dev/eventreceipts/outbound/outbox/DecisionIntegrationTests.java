@@ -8,6 +8,7 @@ import dev.eventreceipts.fixtures.OnPostgres;
 import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.operations.message.MessageSearch;
 import dev.eventreceipts.operations.search.ReceiptSearch;
 import java.io.IOException;
 import java.util.List;

@@ -9,6 +9,7 @@ import dev.eventreceipts.fixtures.OnPostgres;
 import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.outbound.worker.WorkerManager;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -99,7 +100,7 @@ class HandlerIntegrationTests {
         @Tag("slow")
         @ValueSource(booleans = {false, true})
         void messagesLeasedInAdvanceGoBackIfTheHandlerHangsOrTheInstanceStops(
-                boolean stops, @ReceiverBean Outbox outbox) {
+                boolean stops, @ReceiverBean WorkerManager outbox) {
             removeMessages("invoices");
             deliverMany(20, "invoices", "quick").forEach(message -> awaitOutcome(message, "delivered"));
             List<String> ids = Stream.generate(ReceiverClient::newId).limit(10).toList();

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 
-/** Where messages go after the target of their consumer was added, changed or removed. */
+/** Where messages go after the target of their consumer was added or removed. */
 @Tag("core")
 class RoutingIntegrationTests {
 
@@ -34,43 +34,19 @@ class RoutingIntegrationTests {
 
     abstract static class Cases extends AbstractOutboxIntegrationTests {
 
-        @ParameterizedTest
-        @CsvSource({"renamed, pending, 3600", "renamed, sending, -1", "mail, pending, -1"})
-        @Tag("slow")
-        void messageGoesToTheCurrentTargetOfItsConsumer(String formerTarget, String state, int dueInSeconds) {
-            String message = deliverUntil("failed", "billing", "422-200");
-
-            leaveBehind(
-                    message,
-                    "target = '%s', state = '%s', retry = false, due_at = current_timestamp + interval '%d' second"
-                            .formatted(formerTarget, state, dueInSeconds));
-
-            assertThat(awaitOutcome(message, "delivered").at("/target")).isEqualTo("billing");
-        }
-
-        @Test
-        void failedMessageOfARenamedTargetCanBeRetried() {
-            String message = deliverUntil("failed", "billing", "422-200");
-            leaveBehind(message, "target = 'renamed'");
-
-            assertThat(decide(message, "retry").status()).isEqualTo(200);
-
-            assertThat(awaitOutcome(message, "delivered").at("/target")).isEqualTo("billing");
-        }
-
         @Test
         void messageOfAConsumerWithoutATargetIsAnIncidentAndCanBeDismissed(CapturedOutput log) throws IOException {
             String message = deliverUntil("delivered", "billing", "200");
             jdbc.update("update event_receipts_receipt set consumer = 'gone@1' where id = ?", UUID.fromString(message));
-            leaveBehind(message, "consumer = 'gone@1', target = 'gone', state = 'pending', due_at = changed_at");
+            leaveBehind(message, "consumer = 'gone@1', state = 'pending', due_at = changed_at");
 
-            assertThat(receiver.get("/target-failures").text()).contains("the consumer gone@1 has no target");
+            assertThat(receiver.get("/backlogs").text()).contains("\"missingTarget\":{\"consumer\":\"gone@1\"}");
             assertThat(open("/console").asNormalizedText())
                     .contains("the consumer gone@1 has no target", "add deliver-to");
             await().untilAsserted(() -> assertThat(log).contains("Events of gone@1 cannot be delivered"));
             assertThat(decide(message, "retry").at("/detail")).contains("gone@1 has no target");
             Response retried =
-                    receiver.postJson("/messages/retry?target=gone&outcome=pending", "{\"reason\":\"test\"}");
+                    receiver.postJson("/messages/retry?consumer=gone@1&outcome=pending", "{\"reason\":\"test\"}");
             assertThat(retried.at("/changed")).isEqualTo("0");
             HtmlPage incident = open("/console/consumer?id=gone@1");
             assertThat(incident.asNormalizedText()).contains("add deliver-to").doesNotContain("Retry");
@@ -78,7 +54,7 @@ class RoutingIntegrationTests {
             submit(incident.getAnchorByText("1 event is pending").click(), "Dismiss selected");
 
             awaitOutcome(message, "dismissed");
-            assertThat(receiver.get("/target-failures").text()).doesNotContain("gone@1");
+            assertThat(receiver.get("/backlogs").text()).doesNotContain("gone@1");
         }
 
         private void replay(Instant from) {
@@ -104,30 +80,18 @@ class RoutingIntegrationTests {
             assertThat(REQUESTS.get(id)).hasSize(2);
         }
 
-        @Test
-        void resendGoesToTheCurrentTargetOfTheConsumer() {
-            String id = ReceiverClient.newId();
-            String message =
-                    awaitOutcome(deliver(id, "billing", "200"), "delivered").at("/id");
-            leaveBehind(message, "target = 'former'");
-
-            resend("/messages/resend?target=former");
-
-            assertThat(awaitOutcome(message, "delivered").at("/target")).isEqualTo("billing");
-            assertThat(REQUESTS.get(id)).hasSize(2);
-        }
-
         @ParameterizedTest
         @Tag("slow")
         @ValueSource(strings = {"confirmed", "uncertain", "dismissed"})
-        void replayRepeatsNothingThatARenamedTargetMayHaveProcessed(String state) {
+        void replayRepeatsNothingThatATargetMayHaveProcessed(String state) {
             Instant start = Instant.now();
             String message = deliverUntil("delivered", "billing", "200");
-            leaveBehind(message, "target = 'renamed', state = '%s'".formatted(state));
+            leaveBehind(message, "state = '%s'".formatted(state));
 
             replay(start);
 
-            assertThat(receiver.get("/messages/" + message).at("/target")).isEqualTo("renamed");
+            assertThat(jdbc.queryForObject("select state from event_receipts_outbox where receipt = ?", String.class, UUID.fromString(message))).isEqualTo(state);
+            assertThat(receiver.get("/messages/" + message).at("/attempts")).isEqualTo("1");
             leaveBehind(message, "state = 'confirmed'");
         }
     }

@@ -11,6 +11,9 @@ import dev.eventreceipts.fixtures.OnPostgres;
 import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.operations.message.BacklogMetrics;
+import dev.eventreceipts.operations.message.MessageDetector;
+import dev.eventreceipts.outbound.worker.Sender;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.SqlValues;
@@ -160,9 +163,9 @@ class SendingIntegrationTests {
         @Test
         @Tag("plan")
         void periodicChecksSkipTheDeadEntriesOfTheIndexByState(
-                @ReceiverBean TransactionTemplate transactions, @ReceiverBean OutboxDetector detector) {
+                @ReceiverBean TransactionTemplate transactions, @ReceiverBean MessageDetector detector) {
             var registry = new SimpleMeterRegistry();
-            var metrics = new OutboxMetrics(reports, registry);
+            var metrics = new BacklogMetrics(reports, registry);
             String entriesRead = "select pg_stat_get_xact_tuples_returned('event_receipts_outbox_by_state'::regclass)";
             transactions.executeWithoutResult(transaction -> {
                 transaction.setRollbackOnly();

@@ -39,8 +39,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 class UnknownBacklogIntegrationTests {
 
     private static final UUID KEY = new UUID(0, 2);
-    private static final Route LARGE = new Route(false, MessageState.PENDING, "billing", "billing@1");
-    private static final Route SMALL = new Route(false, MessageState.PENDING, "billing", "small@1");
+    private static final StateRange LARGE = new StateRange(false, MessageState.PENDING, "billing", "billing@1");
+    private static final StateRange SMALL = new StateRange(false, MessageState.PENDING, "billing", "small@1");
     private static final int ONE_COUNT = CappedCount.LIMIT + 10_000;
 
     private static RunningReceiver running;

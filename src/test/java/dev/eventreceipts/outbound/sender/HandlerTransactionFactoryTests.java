@@ -295,6 +295,6 @@ class HandlerTransactionFactoryTests {
                 JdbcTransactionManager.class,
                 () -> new JdbcTransactionManager(new DriverManagerDataSource()));
         application.refresh();
-        return new HandlerTransactionFactory(new Host(application), database, 1, true);
+        return new HandlerTransactionFactory(new Host(application), database, () -> false, true);
     }
 }

@@ -266,8 +266,8 @@ class SharedDatabaseIntegrationTests {
     @Test
     void stallNamesTheOldSnapshotOfAnotherUserWhileItIsHeld() throws SQLException {
         observer.update("""
-                insert into event_receipts_outbox (receipt, target, consumer, state, changed_at)
-                select gen_random_uuid(), 'default', 'default', 'waiting', now() - interval '1 hour'""");
+                insert into event_receipts_outbox (receipt, consumer, state, changed_at)
+                select gen_random_uuid(), 'default', 'waiting', now() - interval '1 hour'""");
         try (Connection backup = PostgresServer.connect(url);
                 Statement statement = backup.createStatement()) {
             statement.execute("set application_name = pg_dump");

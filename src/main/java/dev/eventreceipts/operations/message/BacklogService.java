@@ -1,0 +1,136 @@
+package dev.eventreceipts.operations.message;
+
+import dev.eventreceipts.EventOrder;
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.outbound.outbox.Cause;
+import dev.eventreceipts.outbound.outbox.MessageQueries;
+import dev.eventreceipts.outbound.outbox.MessageRepository;
+import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.outbound.outbox.OutboxMessage;
+import dev.eventreceipts.outbound.outbox.OutcomeCounts;
+import dev.eventreceipts.outbound.outbox.PauseService;
+import dev.eventreceipts.outbound.worker.WorkerManager;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+/** Tells operators which messages each consumer has yet to get, and why they fail. */
+@Component
+public class BacklogService {
+
+    private static final int MAX_CAUSES = 10;
+
+    private final WorkerManager workers;
+    private final MessageQueries counts;
+    private final MessageRepository messages;
+    private final MissingTargetFinder missingTargets;
+    private final ContractRegistry contracts;
+    private final Clock clock;
+    private final PauseService pauses;
+
+    BacklogService(
+            WorkerManager workers,
+            MessageQueries counts,
+            MessageRepository messages,
+            MissingTargetFinder missingTargets,
+            ContractRegistry contracts,
+            Clock clock,
+            PauseService pauses) {
+        this.contracts = contracts;
+        this.workers = workers;
+        this.counts = counts;
+        this.messages = messages;
+        this.missingTargets = missingTargets;
+        this.clock = clock;
+        this.pauses = pauses;
+    }
+
+    /** How many unfinished messages each consumer has. Consumers without any are left out. */
+    public Map<String, OutcomeCounts> countByConsumer() {
+        List<String> consumers = counts.findConsumers(MessageState.UNFINISHED);
+        List<Cause> failures = consumers.isEmpty() ? List.of() : counts.countFailures();
+        return consumers.stream()
+                .collect(Collectors.toMap(
+                        consumer -> consumer, consumer -> count(consumer, Cause.ofConsumer(consumer, failures))));
+    }
+
+    private OutcomeCounts count(String consumer, List<Cause> causes) {
+        return Cause.sum(causes).withPendingAmong(counts.count(consumer, MessageState.ON_THE_WAY));
+    }
+
+    public Backlog find(String consumer) {
+        return findAll(List.of(consumer)).get(0);
+    }
+
+    /** The backlogs that are not empty, including those of consumers that have ended. */
+    public List<Backlog> findUnfinished() {
+        return findAll(counts.findConsumers(MessageState.UNFINISHED));
+    }
+
+    /** One backlog for each of these consumers, in the same order. */
+    public List<Backlog> findAll(List<String> consumers) {
+        List<Cause> failures = counts.countFailures();
+        Map<String, MissingTarget> missing = missingTargets.findAmong(consumers);
+        Set<String> paused = pauses.findPaused();
+        return consumers.stream()
+                .map(each -> describe(each, Cause.ofConsumer(each, failures), missing.get(each), paused.contains(each)))
+                .toList();
+    }
+
+    private Backlog describe(String consumer, List<Cause> causes, @Nullable MissingTarget missing, boolean isPaused) {
+        OutcomeCounts unfinished = count(consumer, causes);
+        boolean isAnyOnTheWay = unfinished.onTheWay().value() > 0;
+        List<Backlog.Failure> failures =
+                causes.stream().limit(MAX_CAUSES).map(this::addExample).toList();
+        Instant lastHour = clock.instant().minus(Duration.ofHours(1));
+        return new Backlog(
+                consumer,
+                contracts.freshIfAvailable().findTarget(consumer).orElse(null),
+                workers.describeDestination(consumer),
+                unfinished,
+                failures,
+                causes.size() - failures.size(),
+                causes.isEmpty() ? List.of() : findBlockedKeys(consumer),
+                isAnyOnTheWay ? counts.findFirstDue(consumer).orElse(null) : null,
+                isAnyOnTheWay && workers.isCircuitBreakerOpen(consumer),
+                counts.countChangedSince(consumer, List.of(MessageState.SUPERSEDED), lastHour),
+                missing,
+                isPaused);
+    }
+
+    private Backlog.Failure addExample(Cause cause) {
+        return new Backlog.Failure(
+                cause,
+                counts.findNewestFailure(cause)
+                        .flatMap(messages::findById)
+                        .map(OutboxMessage::view)
+                        .orElse(null));
+    }
+
+    private List<BlockedKey> findBlockedKeys(String consumer) {
+        boolean isStrict = contracts.freshIfAvailable().find(consumer).stream()
+                .map(ConsumerContract::order)
+                .anyMatch(order -> order != null && order.mode() == EventOrder.STRICT);
+        if (!isStrict) {
+            // Only strict order blocks keys. Without it, the query would read all failed messages and find nothing.
+            return List.of();
+        }
+        return messages.findBlocking(consumer).stream()
+                .map(head -> new BlockedKey(
+                        messages.findWithDataById(head.id())
+                                .flatMap(loaded -> loaded.findKey(contracts.freshIfAvailable()))
+                                .orElse(""),
+                        head.view(),
+                        counts.countWaiting(Objects.requireNonNull(head.headOf()))))
+                .filter(key -> key.pending().value() > 0)
+                .toList();
+    }
+}

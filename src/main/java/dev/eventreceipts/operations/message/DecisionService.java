@@ -1,0 +1,259 @@
+package dev.eventreceipts.operations.message;
+
+import dev.eventreceipts.core.ledger.EventOutcome;
+import dev.eventreceipts.outbound.outbox.Decision;
+import dev.eventreceipts.outbound.outbox.DecisionStore;
+import dev.eventreceipts.outbound.outbox.MessageRepository;
+import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.outbound.outbox.OutboxMessage;
+import dev.eventreceipts.outbound.worker.WorkerManager;
+import dev.eventreceipts.support.audit.AuditItemTable;
+import dev.eventreceipts.support.audit.AuditLog;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.job.Job;
+import dev.eventreceipts.support.job.JobKind;
+import dev.eventreceipts.support.job.JobRequest;
+import dev.eventreceipts.support.job.JobService;
+import dev.eventreceipts.support.job.Step;
+import dev.eventreceipts.support.web.Page;
+import dev.eventreceipts.support.web.Paging;
+import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.StringUtils;
+import org.springframework.web.util.UriUtils;
+
+/** Applies the decisions of operators to messages, and writes them to the audit log. */
+@Component
+public class DecisionService implements JobKind<DecisionService.Selection> {
+
+    /** What an operator must know before a {@link Decision#RESEND}. */
+    public static final String RESEND_WARNING = """
+            These events count as delivered. The consumer will process them once more. A URL gets a new \
+            Idempotency-Key, and a listener or handler makes its changes again. The events' own ids stay the same.""";
+
+    /**
+     * What an operator must know before retrying an event that {@linkplain OutboxMessage#mayHaveArrived may have
+     * arrived}.
+     */
+    public static final String RETRY_WARNING = """
+            The consumer may have processed an uncertain event, and would then process it twice. Retry it only if \
+            you know that it has not.""";
+
+    /** The label under which a job counts the messages that it has changed. */
+    public static final String CHANGED = "changed";
+
+    static final String WITHOUT_DATA = "without-data";
+
+    private static final int MAX_PAGES_OF_PREVIEW = 5;
+
+    private final Database database;
+    private final DecisionStore store;
+    private final AuditLog audit;
+    private final AuditItemTable audited;
+    private final MessageSearch search;
+    private final MessageRepository stored;
+    private final JobService jobs;
+    private final WorkerManager workers;
+
+    /**
+     * A decision about messages as an operator has seen them. A message that has changed since then needs a decision of
+     * its own: it may have become uncertain.
+     *
+     * @param outcomes with which the operator has seen the messages
+     * @param seenAt when the operator saw them, by the database's clock
+     */
+    public record Command(
+            Decision decision,
+            List<EventOutcome> outcomes,
+            Instant seenAt,
+            String operator,
+            @Nullable String reason) {
+
+        public Command {
+            outcomes = outcomes.stream().filter(decision::appliesTo).toList();
+        }
+
+        /**
+         * The states in which a message may be changed. A retry excludes {@code SENDING}: an attempt whose lease has
+         * expired may have had its effect, so only the consumer's worker may retry that message.
+         */
+        private List<MessageState> states() {
+            return MessageState.having(outcomes).stream()
+                    .filter(state -> decision != Decision.RETRY || state != MessageState.SENDING)
+                    .toList();
+        }
+
+        /** Every decision needs a reason, except a retry that cannot repeat an effect. */
+        private void requireReason(boolean mayRepeatEffect) {
+            boolean isMissing = !StringUtils.hasText(reason);
+            ProblemType.INVALID_PARAMETER.throwIf(isMissing && decision != Decision.RETRY, "reason is required.");
+            ProblemType.INVALID_PARAMETER.throwIf(isMissing && mayRepeatEffect, "reason is required. " + RETRY_WARNING);
+        }
+    }
+
+    /**
+     * The messages that a decision would cover.
+     *
+     * @param isComplete false if there may be more
+     */
+    public record Preview(List<OutboxMessage> messages, boolean isComplete) {
+
+        /** How many messages have each consumer, outcome and last result. */
+        public Map<String, Long> counts() {
+            return messages.stream()
+                    .collect(Collectors.groupingBy(Preview::describe, TreeMap::new, Collectors.counting()));
+        }
+
+        private static String describe(OutboxMessage message) {
+            String result = message.receipt().lacksData()
+                    ? "cannot be sent, because the data has been removed"
+                    : message.result();
+            return message.consumer() + ", " + message.outcome() + (result == null ? "" : ": " + result);
+        }
+    }
+
+    /** The parameters of a background job: which messages it changes, and how. They are stored as JSON. */
+    public record Selection(MessageFilter filter, Command command) {}
+
+    DecisionService(
+            Database database,
+            DecisionStore store,
+            AuditLog audit,
+            AuditItemTable audited,
+            MessageSearch search,
+            MessageRepository stored,
+            JobService jobs,
+            WorkerManager workers) {
+        this.database = database;
+        this.store = store;
+        this.audit = audit;
+        this.audited = audited;
+        this.search = search;
+        this.stored = stored;
+        this.jobs = jobs;
+        this.workers = workers;
+    }
+
+    /**
+     * Like {@link #decide}, for all messages that match. It changes up to 1,000 now, and the rest in the background.
+     *
+     * @return the job, which tells how many were changed and whether that was all
+     */
+    public Job decideAll(MessageFilter filter, Command command) {
+        command.requireReason(
+                command.outcomes.contains(EventOutcome.UNCERTAIN) || command.outcomes.contains(EventOutcome.DISMISSED));
+        return jobs.startNow(new JobRequest<>(this, new Selection(filter, command), command.operator, command.reason));
+    }
+
+    /** What {@link #decideAll} would cover, up to 1,000 messages. */
+    public Preview preview(MessageFilter filter, Command command) {
+        Page<OutboxMessage> page = findPage(filter, command, Paging.first(Paging.MAX_LIMIT));
+        List<OutboxMessage> found = new ArrayList<>(page.items());
+        for (int pages = 1; pages < MAX_PAGES_OF_PREVIEW && page.next() != null; pages++) {
+            page = findPage(filter, command, new Paging(Paging.MAX_LIMIT, page.next()));
+            found.addAll(page.items());
+        }
+        return new Preview(
+                stored.findByIdIn(found.stream().map(OutboxMessage::id).toList()), page.next() == null);
+    }
+
+    /**
+     * Finds a page of the matching messages, oldest first, so that an old event does not overwrite the effect of a
+     * newer one at the target.
+     */
+    private Page<OutboxMessage> findPage(MessageFilter filter, Command command, Paging paging) {
+        return search.search(filter.until(command.seenAt), command.outcomes)
+                .oldestFirst()
+                .read(paging);
+    }
+
+    @Override
+    public String name() {
+        return "decision";
+    }
+
+    @Override
+    public Class<Selection> selectionType() {
+        return Selection.class;
+    }
+
+    @Override
+    public Step findNextStep(Job job, Selection selection, Paging paging) {
+        Page<OutboxMessage> page = findPage(selection.filter, selection.command, paging);
+        return Step.fromPage(page, OutboxMessage::id, messages -> {
+            List<UUID> ids = messages.stream().map(OutboxMessage::id).toList();
+            List<String> results = new ArrayList<>(Collections.nCopies(decide(ids, selection.command), CHANGED));
+            if (selection.command.decision == Decision.RESEND) {
+                messages.stream()
+                        .filter(message -> message.receipt().lacksData())
+                        .forEach(message -> results.add(WITHOUT_DATA));
+            }
+            return results;
+        });
+    }
+
+    /**
+     * Applies a decision in one transaction. It leaves out messages that are being sent. A retry or a resend also
+     * leaves out messages whose consumer has no target, and a resend leaves out messages whose event's data has been
+     * removed.
+     *
+     * @return how many messages were changed
+     * @throws ProblemException with 400 if the decision needs a reason, and has none
+     */
+    public int decide(List<UUID> messages, Command command) {
+        return database.inWriteTransaction(() -> {
+            List<UUID> locked = store.lock(messages, command.decision, command.states(), command.seenAt);
+            if (!StringUtils.hasText(command.reason)) {
+                command.requireReason(stored.findByIdIn(locked).stream().anyMatch(OutboxMessage::mayHaveArrived));
+            }
+            List<UUID> changed = store.change(locked, command.decision);
+            List<String> consumers = store.findConsumers(changed);
+            if (command.decision.needsTarget()) {
+                probeAfterCommit(consumers);
+            }
+            List<String> paths = changed.stream().map(id -> "/messages/" + id).toList();
+            String action = command.decision.verb() + "-message";
+            String state = command.decision.state().toOutcome(false).toString();
+            if (paths.size() == 1) {
+                audit.add(command.operator, action, paths.get(0), command.reason, state);
+            } else if (paths.size() > 1) {
+                String outcome = paths.size() + " " + state;
+                audited.add(audit.add(command.operator, action, toListPath(consumers), command.reason, outcome), paths);
+            }
+            return changed.size();
+        });
+    }
+
+    /**
+     * After the commit, lets the consumers' workers try one message at once, because an operator who retries expects an
+     * attempt now, even while the circuit breaker is open.
+     */
+    private void probeAfterCommit(List<String> consumers) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCommit() {
+                consumers.forEach(workers::probe);
+            }
+        });
+    }
+
+    /** The path of a list that includes the messages of these consumers. */
+    private static String toListPath(List<String> consumers) {
+        return consumers.size() == 1
+                ? "/messages?consumer=" + UriUtils.encode(consumers.get(0), StandardCharsets.UTF_8)
+                : "/messages";
+    }
+}

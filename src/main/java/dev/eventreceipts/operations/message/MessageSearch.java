@@ -1,0 +1,138 @@
+package dev.eventreceipts.operations.message;
+
+import dev.eventreceipts.core.ledger.EventOutcome;
+import dev.eventreceipts.core.ledger.Ledger;
+import dev.eventreceipts.core.traffic.Traffic;
+import dev.eventreceipts.outbound.outbox.MessageQueries;
+import dev.eventreceipts.outbound.outbox.MessageRepository;
+import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.outbound.outbox.OutboxMessage;
+import dev.eventreceipts.outbound.outbox.ResultCode;
+import dev.eventreceipts.outbound.outbox.StateRange;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.web.Conditions;
+import dev.eventreceipts.support.web.Page;
+import dev.eventreceipts.support.web.Paging;
+import dev.eventreceipts.support.web.Position;
+import dev.eventreceipts.support.web.Search;
+import dev.eventreceipts.support.web.TextFilter;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.springframework.data.jpa.domain.Specification;
+import org.springframework.stereotype.Component;
+
+/** Lists the messages that match a filter. */
+@Component
+public class MessageSearch {
+
+    private final MessageRepository messages;
+    private final MessageQueries queries;
+    private final Ledger ledger;
+    private final Traffic traffic;
+    private final Database database;
+
+    MessageSearch(
+            MessageRepository messages, MessageQueries queries, Ledger ledger, Traffic traffic, Database database) {
+        this.messages = messages;
+        this.queries = queries;
+        this.ledger = ledger;
+        this.traffic = traffic;
+        this.database = database;
+    }
+
+    /**
+     * A page of the messages that match, the latest change first. Each state has its own query, so the page is read
+     * from one snapshot, in which no message changes its state.
+     *
+     * @param fetch the associations to load with the messages
+     */
+    public Page<OutboxMessage> find(MessageFilter filter, Paging paging, String... fetch) {
+        return database.inSnapshot(
+                () -> search(filter, filter.outcomes()).fetching(fetch).read(paging));
+    }
+
+    Search<OutboxMessage> search(MessageFilter filter, List<EventOutcome> outcomes) {
+        List<MessageState> states = MessageState.having(outcomes);
+        Specification<OutboxMessage> conditions = Specification.allOf(
+                separatePendingFromRetrying(outcomes),
+                hasResult(filter.result()),
+                (message, query, criteria) -> message.get("state").in(states),
+                Conditions.equal("consumer", filter.consumer()),
+                TextFilter.parse(filter.type()).toCondition("receipt.event.type"),
+                Conditions.equal("receipt.event.source", filter.source()),
+                Conditions.equal("receipt.event.eventId", filter.id()));
+        Search<OutboxMessage> search = messages.search().where(conditions).between(filter.from(), filter.to());
+        List<UUID> ids = findIdsOfEvent(filter);
+        if (ids != null) {
+            return search.among(ids);
+        }
+        return search.inSlicesOf(
+                findRanges(filter, states), Match.class, match -> new Position(match.changedAt(), match.id()));
+    }
+
+    /** The two attributes that determine a message's position in the listing. */
+    record Match(UUID id, Instant changedAt) {}
+
+    private static Specification<OutboxMessage> separatePendingFromRetrying(List<EventOutcome> outcomes) {
+        boolean wantsRetrying = outcomes.contains(EventOutcome.RETRYING);
+        if (wantsRetrying == outcomes.contains(EventOutcome.PENDING)) {
+            return Specification.unrestricted();
+        }
+        return (message, query, criteria) -> criteria.or(
+                message.get("state").in(MessageState.ON_THE_WAY).not(),
+                wantsRetrying
+                        ? message.get("failedAt").isNotNull()
+                        : message.get("failedAt").isNull());
+    }
+
+    private static Specification<OutboxMessage> hasResult(@Nullable String result) {
+        return (message, query, criteria) -> result == null
+                ? null
+                : criteria.and(
+                        criteria.equal(message.get("result"), result),
+                        message.get("failedAt").isNotNull());
+    }
+
+    /** Returns one condition for each index range that can have matching messages: one for each consumer and state. */
+    private List<Specification<OutboxMessage>> findRanges(MessageFilter filter, List<MessageState> states) {
+        return queries.findRanges(states).stream()
+                .filter(range -> filter.consumer() == null || range.consumer().equals(filter.consumer()))
+                .map(range -> new StateRange(false, range.state(), range.consumer()))
+                .distinct()
+                .map(range -> Specification.<OutboxMessage>allOf(
+                        Conditions.equal("consumer", range.consumer()),
+                        Conditions.equal("state", range.state()),
+                        hasResult(filter.result())))
+                .toList();
+    }
+
+    boolean hasMessagesOf(String consumer) {
+        return queries.findConsumers(List.of(MessageState.values())).contains(consumer);
+    }
+
+    public Set<String> findConsumersWithFailedMessages() {
+        return Set.copyOf(queries.findConsumers(List.of(MessageState.FAILED)));
+    }
+
+    /** The failed messages of a listener whose last attempt had this result, with their events' data. */
+    public Search<OutboxMessage> searchFailed(String listener, ResultCode code) {
+        return messages.search()
+                .where(Conditions.equal("state", MessageState.FAILED))
+                .where(Conditions.equal("consumer", listener))
+                .where(Conditions.equal("resultCode", code.value()))
+                .withPayloads("receipt.event.content");
+    }
+
+    /**
+     * The ids of the messages for the filter's event. Null if the filter has no event id, or if {@link Traffic} does
+     * not know all sources that the event could have.
+     */
+    private @Nullable List<UUID> findIdsOfEvent(MessageFilter filter) {
+        var kinds = new Traffic.Filter(filter.consumer(), null, filter.source(), filter.type(), null, null, null);
+        List<UUID> events = filter.id() == null ? null : traffic.findLowestIds(kinds, filter.id());
+        return events == null ? null : ledger.findReceiptIds(events);
+    }
+}

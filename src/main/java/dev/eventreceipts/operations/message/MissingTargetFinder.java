@@ -1,0 +1,69 @@
+package dev.eventreceipts.operations.message;
+
+import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.revision.InstanceTable;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.stereotype.Component;
+
+/**
+ * Finds the consumers whose messages must wait, because they have no target or no running instance has their target.
+ */
+@Component
+class MissingTargetFinder {
+
+    private static final Logger log = LoggerFactory.getLogger(MissingTargetFinder.class);
+
+    private final ContractRegistry contracts;
+    private final InstanceTable instances;
+
+    /** The missing targets that have been logged, so that each is logged once. */
+    private Set<MissingTarget> reported = Set.of();
+
+    MissingTargetFinder(ContractRegistry contracts, InstanceTable instances) {
+        this.contracts = contracts;
+        this.instances = instances;
+    }
+
+    /** Returns an entry for each of these consumers whose messages cannot be sent. */
+    Map<String, MissingTarget> findAmong(Collection<String> consumers) {
+        Contracts active = contracts.freshIfAvailable();
+        Set<String> available = instances.list().stream()
+                .flatMap(instance -> instance.metadata().targets().stream())
+                .collect(Collectors.toSet());
+        Map<String, MissingTarget> missing = new HashMap<>();
+        for (String consumer : consumers) {
+            String target = active.findTarget(consumer).orElse(null);
+            if (target == null || !available.contains(target)) {
+                missing.put(consumer, new MissingTarget(consumer, target));
+            }
+        }
+        return missing;
+    }
+
+    /** Warns about a misspelt {@code deliver-to} before the first event, with which an incident would open. */
+    @Scheduled(fixedDelay = 3, timeUnit = TimeUnit.SECONDS)
+    void reportMisspeltTargets() {
+        List<String> withTarget = contracts.freshIfAvailable().consumersWithTarget();
+        Set<MissingTarget> missing = Set.copyOf(findAmong(withTarget).values());
+        for (MissingTarget each : missing) {
+            if (!reported.contains(each)) {
+                log.warn(
+                        "Events of the consumer {} cannot be delivered: {}. {}",
+                        each.consumer(),
+                        each.cause(),
+                        each.fix());
+            }
+        }
+        reported = missing;
+    }
+}

@@ -1,0 +1,73 @@
+package dev.eventreceipts.operations.message;
+
+import dev.eventreceipts.operations.message.DecisionService.Command;
+import dev.eventreceipts.outbound.outbox.Decision;
+import dev.eventreceipts.outbound.outbox.DecisionStore;
+import dev.eventreceipts.outbound.outbox.MessageQueries;
+import dev.eventreceipts.outbound.outbox.MessageRepository;
+import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.outbound.outbox.OutboxMessage;
+import dev.eventreceipts.outbound.outbox.OutcomeCounts;
+import dev.eventreceipts.outbound.worker.WorkerManager;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.springframework.stereotype.Component;
+
+/** What the test kit does with the messages of a test. Nothing calls this class in production. */
+@Component
+public class TestKitOperations {
+
+    private final MessageQueries queries;
+    private final MessageRepository messages;
+    private final DecisionStore store;
+    private final DecisionService decisions;
+    private final WorkerManager workers;
+
+    TestKitOperations(
+            MessageQueries queries,
+            MessageRepository messages,
+            DecisionStore store,
+            DecisionService decisions,
+            WorkerManager workers) {
+        this.queries = queries;
+        this.messages = messages;
+        this.store = store;
+        this.decisions = decisions;
+        this.workers = workers;
+    }
+
+    /** See {@link DecisionStore#skipWait}. */
+    public void skipWait(List<OutboxMessage> waiting) {
+        store.skipWait(waiting);
+    }
+
+    /** See {@link MessageQueries#findBlocker}. */
+    public Optional<OutboxMessage> findBlocker(UUID id) {
+        return queries.findBlocker(id).flatMap(messages::findById);
+    }
+
+    /** Closes this instance's circuit breakers for the consumers of these messages, and wakes their workers. */
+    public void closeCircuitBreakers(List<UUID> ids) {
+        messages.findByIdIn(ids).stream()
+                .map(OutboxMessage::consumer)
+                .distinct()
+                .forEach(workers::resetCircuitBreaker);
+    }
+
+    /**
+     * Dismisses those of the messages that are unfinished. Returns false if any may remain because it is being sent.
+     */
+    public boolean tryDismiss(List<UUID> ids) {
+        List<UUID> unfinished = messages.findByIdIn(ids).stream()
+                .filter(message -> MessageState.UNFINISHED.contains(message.state()))
+                .map(OutboxMessage::id)
+                .toList();
+        if (unfinished.isEmpty()) {
+            return true;
+        }
+        var command = new Command(
+                Decision.DISMISS, OutcomeCounts.UNFINISHED, messages.now(), "test-kit", "The test has ended.");
+        return decisions.decide(unfinished, command) == unfinished.size();
+    }
+}

@@ -1,0 +1,65 @@
+package dev.eventreceipts.outbound.outbox;
+
+import dev.eventreceipts.core.ledger.EventOutcome;
+import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What an operator can do with a message. */
+public enum Decision {
+    /** Makes another attempt to deliver a message that has not been delivered. */
+    RETRY(MessageState.PENDING),
+    /** Repeats the effect of a delivered message, with a new idempotency key. */
+    RESEND(MessageState.PENDING),
+    /** Records that the target has processed an uncertain message. */
+    CONFIRM(MessageState.CONFIRMED),
+    /** Finishes a message without delivering it. */
+    DISMISS(MessageState.DISMISSED);
+
+    private final MessageState state;
+
+    Decision(MessageState state) {
+        this.state = state;
+    }
+
+    /** The state that a message has afterwards. */
+    public MessageState state() {
+        return state;
+    }
+
+    /** The word for this decision on buttons, in the API and in the audit log. */
+    public String verb() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Whether the message is sent afterwards. */
+    public boolean needsTarget() {
+        return state == MessageState.PENDING;
+    }
+
+    /**
+     * Whether this decision is allowed for a message with the given outcome. A retry is also allowed for a dismissed or
+     * superseded message, so that a mistake can be undone.
+     */
+    public boolean appliesTo(EventOutcome current) {
+        return switch (this) {
+            case RETRY -> current != EventOutcome.DELIVERED;
+            case RESEND -> current == EventOutcome.DELIVERED;
+            case CONFIRM -> current == EventOutcome.UNCERTAIN;
+            case DISMISS -> OutcomeCounts.UNFINISHED.contains(current);
+        };
+    }
+
+    /** @throws ProblemException with 409 and the verbs that apply to this outcome, unless this decision does */
+    public void requireAppliesTo(EventOutcome current) {
+        String verbs = Stream.of(values())
+                .filter(decision -> decision.appliesTo(current))
+                .map(Decision::verb)
+                .collect(Collectors.joining(" or "));
+        ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
+                !appliesTo(current),
+                "You cannot %s an event that is %s. Instead, use %s.".formatted(verb(), current, verbs));
+    }
+}

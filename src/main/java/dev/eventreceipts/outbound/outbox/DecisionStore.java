@@ -1,0 +1,101 @@
+package dev.eventreceipts.outbound.outbox;
+
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.SqlValues;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.stereotype.Component;
+
+/** Locks and changes the messages that an operator has decided about. */
+@Component
+public class DecisionStore {
+
+    /**
+     * Locks messages by their ids, and returns null for each that the decision must leave alone. The conditions are in
+     * the select list, because in the {@code where} clause they could make the database choose an index in which
+     * millions of rows match.
+     */
+    private static final String LOCK = """
+            select case when state = any(:states) and changed_at <= :seenAt
+                    and (state <> 'sending' or due_at < (select current_timestamp))
+                    and (:newState <> 'pending' or consumer = any(:consumersWithTarget))
+                then receipt end
+            from event_receipts_outbox where receipt = any(:ids) order by receipt for update""";
+
+    private final Database database;
+    private final JdbcClient jdbc;
+    private final MessageUpdater updates;
+    private final MessageRepository stored;
+    private final ContractRegistry contracts;
+
+    DecisionStore(
+            Database database,
+            JdbcTemplate jdbc,
+            MessageUpdater updates,
+            MessageRepository stored,
+            ContractRegistry contracts) {
+        this.database = database;
+        this.jdbc = JdbcClient.create(jdbc);
+        this.updates = updates;
+        this.stored = stored;
+        this.contracts = contracts;
+    }
+
+    /**
+     * Locks messages in the caller's write transaction, and returns those that the decision may change. It leaves out
+     * messages that are being sent, and for a retry or a resend, those whose consumer has no target.
+     *
+     * @param states in which the operator has seen the messages
+     * @param seenAt a message that has changed since then is left out
+     */
+    public List<UUID> lock(List<UUID> messages, Decision decision, List<MessageState> states, Instant seenAt) {
+        List<String> consumersWithTarget = contracts.freshIfAvailable().consumersWithTarget();
+        List<UUID> idsOrNulls = jdbc.sql(LOCK)
+                .param("states", SqlValues.array(String.class, MessageState.namesOf(states)))
+                .param("seenAt", SqlValues.timestamp(seenAt))
+                .param("newState", decision.state().toString())
+                .param("consumersWithTarget", SqlValues.array(String.class, consumersWithTarget))
+                .param("ids", SqlValues.ids(messages))
+                .query((row, number) -> row.getObject(1, UUID.class))
+                .list();
+        return idsOrNulls.stream().filter(Objects::nonNull).toList();
+    }
+
+    /** Applies the decision to the locked messages, and returns the ids of those that it has changed. */
+    public List<UUID> change(List<UUID> locked, Decision decision) {
+        List<UUID> ids = decision == Decision.RESEND ? findWithData(locked) : locked;
+        switch (decision) {
+            case RETRY -> updates.retry(ids);
+            case RESEND -> updates.resend(ids);
+            case CONFIRM, DISMISS -> updates.finish(ids, decision.state());
+        }
+        return ids;
+    }
+
+    private List<UUID> findWithData(List<UUID> messages) {
+        return stored.findByIdIn(messages).stream()
+                .filter(message -> !message.receipt().lacksData())
+                .map(OutboxMessage::id)
+                .toList();
+    }
+
+    public List<String> findConsumers(List<UUID> messages) {
+        return jdbc.sql("select distinct consumer from event_receipts_outbox where receipt = any(?)")
+                .param(SqlValues.ids(messages))
+                .query((row, number) -> row.getString(1))
+                .list();
+    }
+
+    /**
+     * Makes the messages due now, for the test kit. Unlike an operator's retry, it keeps their counts of attempts and
+     * failures.
+     */
+    public void skipWait(List<OutboxMessage> waiting) {
+        database.runInWriteTransaction(() -> waiting.forEach(updates::skipWait));
+    }
+}

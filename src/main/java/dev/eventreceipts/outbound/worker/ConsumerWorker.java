@@ -1,0 +1,258 @@
+package dev.eventreceipts.outbound.worker;
+
+import dev.eventreceipts.outbound.outbox.OutboxStore;
+import dev.eventreceipts.outbound.outbox.Sequencer;
+import dev.eventreceipts.outbound.outbox.Target;
+import dev.eventreceipts.support.host.BackgroundThread;
+import dev.eventreceipts.support.host.VitalThreadMonitor;
+import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.dao.DataAccessException;
+import org.springframework.transaction.TransactionException;
+
+/**
+ * Sends the messages of one consumer to its target. Its thread runs a loop, whose iterations are called
+ * <em>rounds</em>. In each round, {@link LeaseManager} stores the results of finished attempts, and leases as many
+ * messages as the {@link LeasePlanner} allows. The free slots of the {@link SenderPool} then send them. A round begins
+ * when a slot has become free, or when {@link WorkerManager} has learnt of due messages. An idle worker runs no SQL.
+ *
+ * <p>A worker cannot be restarted. When a paused application resumes, or the consumer gets another target,
+ * {@link WorkerManager} creates a new one.
+ */
+final class ConsumerWorker {
+
+    /** A monotonic clock for measuring intervals. Unlike the system's clock, it never jumps. */
+    private static final InstantSource STEADY_CLOCK = () -> Instant.EPOCH.plusNanos(System.nanoTime());
+
+    private static final Logger log = LoggerFactory.getLogger(ConsumerWorker.class);
+
+    private final String consumer;
+    private final Target target;
+    private final Sender sender;
+    private final OutboxStore store;
+    private final CircuitBreaker breaker;
+    private final LeasePlanner planner;
+    private final LeasedMessages messages = new LeasedMessages(STEADY_CLOCK);
+    private final LeaseManager leases;
+    private final SenderPool slots;
+    private final RoundScheduler rounds = new RoundScheduler(STEADY_CLOCK);
+    private final Thread thread;
+
+    // Other threads signal the worker through these fields.
+    private final Semaphore wakeUps = new Semaphore(0);
+    private volatile boolean wasResumed;
+    private volatile boolean isRetired;
+    private volatile boolean hasExpiredLeases;
+    private volatile boolean isStopping;
+
+    /** Whether {@link #awaitEnd} has stopped waiting, so that the worker must end even if it has work left. */
+    private volatile boolean isAbandoned;
+
+    ConsumerWorker(
+            String consumer,
+            Target target,
+            Sender sender,
+            OutboxStore store,
+            ApplicationEventPublisher publisher,
+            ObservationRegistry observations,
+            AttemptMetrics timers) {
+        this.consumer = consumer;
+        this.target = target;
+        this.sender = sender;
+        this.store = store;
+        this.breaker = new CircuitBreaker(consumer, STEADY_CLOCK);
+        this.planner = new LeasePlanner(target.concurrency(), sender.batchSize(), breaker);
+        this.leases = new LeaseManager(consumer, target, store, messages, planner, publisher, STEADY_CLOCK);
+        var runner = new AttemptRunner(target, sender, messages, planner, publisher, observations, timers);
+        this.slots = new SenderPool(consumer, target, sender, messages, planner, runner);
+        this.thread = new BackgroundThread(this::run, "outbox-" + consumer);
+        thread.setDaemon(true);
+    }
+
+    Target target() {
+        return target;
+    }
+
+    boolean hasEnded() {
+        return !thread.isAlive();
+    }
+
+    void start(VitalThreadMonitor vitalThreads) {
+        vitalThreads.watch(thread);
+        thread.start();
+    }
+
+    void wakeUp() {
+        wakeUps.release();
+    }
+
+    void retryAfterResume() {
+        wasResumed = true;
+        probeNow();
+    }
+
+    void expireLeases() {
+        hasExpiredLeases = true;
+        wakeUp();
+    }
+
+    void probeNow() {
+        breaker.probeNow();
+        wakeUp();
+    }
+
+    boolean isCircuitBreakerOpen() {
+        return breaker.isOpen();
+    }
+
+    void resetCircuitBreaker() {
+        breaker.reset();
+        wakeUp();
+    }
+
+    boolean isStuck() {
+        return rounds.isStuck();
+    }
+
+    boolean isFailing() {
+        return rounds.isFailing();
+    }
+
+    /** Leases no more messages. Attempts that have begun go on. */
+    void stop() {
+        messages.close();
+        isStopping = true;
+        wakeUp();
+    }
+
+    /** Like {@link #stop}, for a worker whose consumer no longer has this target. */
+    void retire() {
+        isRetired = true;
+        stop();
+    }
+
+    /** Waits until the last results are stored, but only a little longer than the target's timeout. */
+    void awaitEnd() throws InterruptedException {
+        thread.join(target.timeout().plusSeconds(3).toMillis());
+        isAbandoned = true;
+    }
+
+    private void run() {
+        skipBackoff();
+        while (!isDone()) {
+            runRound();
+            if (!isDone()) {
+                awaitNextRound();
+            }
+        }
+        slots.shutDown();
+        skipBackoff();
+    }
+
+    /**
+     * Makes those retries due now whose failure may no longer apply, because a deployment may have fixed the handler,
+     * or because they went to a former target. This happens when the worker starts. It happens again when the worker
+     * ends, because its last attempts may have failed after its successor had started.
+     */
+    private void skipBackoff() {
+        if (isAbandoned) {
+            return;
+        }
+        try {
+            if (sender.isHandler() || isRetired) {
+                store.skipBackoff(consumer, quietTime());
+            } else if (!isStopping) {
+                store.skipBackoffOfEarlierRevisions(consumer, quietTime());
+            }
+        } catch (DataAccessException | TransactionException e) {
+            log.warn("The failing messages of {} are retried only after their backoff", consumer, e);
+        }
+    }
+
+    /** How long a call may still have effects after it has timed out. */
+    private Duration quietTime() {
+        return sender.confirmsInOwnTransaction() ? Duration.ZERO : target.timeout();
+    }
+
+    private boolean isDone() {
+        if (isAbandoned) {
+            return true;
+        }
+        return isStopping && !hasWorkLeft();
+    }
+
+    /**
+     * Whether an attempt is running, or a message is still to be sent or stored. The sending threads are checked first,
+     * because a thread hands over its result before it stops counting as busy; the reverse order could miss that
+     * result.
+     */
+    private boolean hasWorkLeft() {
+        return slots.isAnyBusy() || leases.hasWorkLeft();
+    }
+
+    private void runRound() {
+        rounds.begin();
+        try {
+            leases.cancelUnsent();
+            if (hasExpiredLeases) {
+                hasExpiredLeases = false; // If expired leases remain, the next poll sets this flag again.
+                store.expireLeases(consumer, target, sender.resultOfLostAttempt());
+            }
+            if (wasResumed) {
+                wasResumed = false; // After a failure, the next poll sets this flag again.
+                store.skipBackoffAfterResume(consumer, quietTime());
+            }
+            Sequencer.Progress keys = fillSlots();
+            rounds.succeed(keys);
+        } catch (DataAccessException | TransactionException e) {
+            rounds.fail(e);
+            log.debug("The outbox cannot use the database, and will try again", e);
+        } catch (
+                Throwable e) { // Keep the worker's thread alive, or the consumer would get no messages until a restart.
+            rounds.fail(e);
+            log.error("The outbox worker of {} has hit an unexpected error, and continues", consumer, e);
+        }
+    }
+
+    /**
+     * Stores the results of finished attempts, leases messages for the target's unused concurrency, and starts the
+     * threads that send them.
+     */
+    private Sequencer.Progress fillSlots() throws InterruptedException {
+        int reserved = isStopping ? 0 : sender.reserve(consumer, slots.countFree());
+        int started = 0;
+        try {
+            Sequencer.Progress keys = leases.storeResultsAndLease(reserved * planner.messagesPerSlot());
+            leases.load();
+            int needed = Math.min(reserved, messages.countReady());
+            while (started < needed) {
+                slots.start(this::wakeUp);
+                started++;
+            }
+            return keys;
+        } finally {
+            sender.release(consumer, reserved - started);
+        }
+    }
+
+    private void awaitNextRound() {
+        try {
+            if (hasWorkLeft() || rounds.needsRepetition()) {
+                boolean unused = wakeUps.tryAcquire(rounds.pause().toMillis(), TimeUnit.MILLISECONDS);
+            } else {
+                wakeUps.acquire();
+            }
+            wakeUps.drainPermits();
+        } catch (InterruptedException e) {
+            // The interrupt flag is not restored, because H2 closes its file when an interrupted thread uses it.
+            log.debug("The outbox worker of {} was interrupted, and continues until it is stopped", consumer, e);
+        }
+    }
+}
