@@ -98,14 +98,15 @@ tests:
 
   - interval: 1m
     input_series:
-      - { series: 'event_receipts_retention_lag_seconds{job="event-receipts"}', values: 60x69 3660+60x70 }
+      - { series: 'event_receipts_retention_lag_seconds{job="event-receipts"}', values: 0+60x135 30x10 }
     alert_rule_test:
-      - { alertname: RetentionBehind, eval_time: 125m }
+      - { alertname: RetentionBehind, eval_time: 115m }
+      - { alertname: RetentionBehind, eval_time: 140m }
       - alertname: RetentionBehind
-        eval_time: 135m
+        eval_time: 125m
         exp_alerts:
           - exp_labels: { job: event-receipts, severity: warning }
             exp_annotations:
-              summary: Retention is more than an hour behind, so expired data is still stored
+              summary: Retention has not caught up for two hours, so expired data may still be stored
               console: https://receipts.example/console
               runbook_url: https://receipts.example/console/runbooks#retentionbehind

@@ -68,6 +68,6 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: Retention is more than an hour behind, so expired data is still stored
+          summary: Retention has not caught up for two hours, so expired data may still be stored
           console: https://receipts.example/console
           runbook_url: https://receipts.example/console/runbooks#retentionbehind

@@ -136,13 +136,13 @@ class ResponseSizeIntegrationTests {
         }
 
         @Test
-        void usageCutsLongSourcesOfRejectedEvents() {
+        void typesCutLongSourcesOfRejectedEvents() {
             deliver("urn:checkout:" + LONG, id, "order", 4);
 
-            assertThat(receiver.get("/consumers/orders-projection@1/usage").items())
+            assertThat(receiver.get("/types").body().findParents("source"))
                     .filteredOn(
-                            usage -> usage.path("schemaVersion").asString("").equals("4"))
-                    .extracting(usage -> usage.path("source").stringValue().length())
+                            sender -> sender.path("schemaVersion").asString("").equals("4"))
+                    .extracting(sender -> sender.path("source").stringValue().length())
                     .containsExactly(1_000);
         }
 

@@ -54,7 +54,7 @@ class ConsoleBrowserTests {
             "accepted", "/console/events",
             "rejected", "/console/events?outcome=rejected",
             "consumer-with-target", "/console/consumer?id=payments%401",
-            "consumer", "/console/consumer?id=orders-projection%401&usage=true",
+            "consumer", "/console/consumer?id=orders-projection%401",
             "activity", "/console/activity",
             "erasures", "/console/erasures",
             "incident",

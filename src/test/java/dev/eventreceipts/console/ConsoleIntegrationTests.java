@@ -233,7 +233,6 @@ class ConsoleIntegrationTests {
                             .asNormalizedText()
                             .replaceAll("\\s+", " "))
                     .contains("urn:checkout:till version unknown 0 1");
-            assertThat(receiver.get("/shop/consumers/trips@1/usage").text()).contains("urn:checkout:till");
         }
     }
 
@@ -524,7 +523,7 @@ class ConsoleIntegrationTests {
     }
 
     @Test
-    void consumerShowsItsContractAndWhoSendsIt() throws IOException {
+    void consumerShowsItsContractAndLeadsToWhoSendsIt() throws IOException {
         deliver(ReceiverClient.newId(), ReceiverClient.data(1, "paid"), 201);
         deliver(ReceiverClient.newId(), ReceiverClient.data(9, "paid"), 422);
         try (WebClient browser = browser()) {
@@ -532,8 +531,8 @@ class ConsoleIntegrationTests {
                     open(browser, "/console").getAnchorByText("orders@1").click();
             assertThat(consumer.getBody().getTextContent()).contains("/status", "result-version: 1");
 
-            HtmlPage usage = consumer.getAnchorByText("Count the events").click();
-            assertThat(usage.asNormalizedText()).contains(ReceiverClient.SOURCE, "Version 9", "1 rejected");
+            HtmlPage type = consumer.getAnchorByText(ReceiverClient.TYPE).click();
+            assertThat(type.asNormalizedText()).contains("Who sends which version", ReceiverClient.SOURCE, "version 9");
         }
     }
 

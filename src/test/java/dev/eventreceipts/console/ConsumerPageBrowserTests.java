@@ -142,10 +142,6 @@ class ConsumerPageBrowserTests {
 
     @Test
     void versionsAreSortedByTheirNumbers() {
-        open(BILLING);
-        assertThat(texts("#usage thead th + th"))
-                .containsExactly("Version 1", "Version 2", "Version 3", "Version 4", "Version 10");
-
         open("/types?type=invoice.paid");
         assertThat(texts("td:nth-child(2)")).containsExactly("version 1", "version 3", "version 4", "version 10");
     }

@@ -215,19 +215,22 @@ public class RejectionQueries {
             Instant lastSeenAt) {}
 
     /**
-     * Counts rejections by {@link RejectionCause} and source. Returns the 5,000 largest groups, except for those
-     * without a type or a source. Only one table row is read for each group.
+     * Counts the newest rejections by {@link RejectionCause} and source. Returns the 5,000 largest groups, except for
+     * those without a type or a source.
+     *
+     * @param newest how many rejections are read
      */
-    public List<SourceCount> countBySource() {
+    public List<SourceCount> countBySource(int newest) {
         return jdbc.sql("""
-                        select r.consumer, r.producer, left(r.type, 1000), left(r.source, 1000), r.schema_version, r.reason,
-                            c.inputs, c.first_at, c.last_at
-                        from (select cause, source_hash, count(*) as inputs, min(first_seen_at) as first_at, max(last_seen_at) as last_at
-                            from event_receipts_rejection group by cause, source_hash order by inputs desc limit 5000) c
-                        join event_receipts_rejection r on r.id = (select s.id from event_receipts_rejection s
-                            where s.first_seen_at = c.first_at and s.cause = c.cause and s.source_hash = c.source_hash
-                            order by s.id limit 1)
-                        where r.type is not null and r.source is not null""")
+                        select consumer, producer, type, source, schema_version, reason,
+                            count(*) as inputs, min(first_seen_at), max(last_seen_at)
+                        from (select consumer, producer, left(type, 1000) as type, left(source, 1000) as source,
+                                schema_version, reason, first_seen_at, last_seen_at
+                            from event_receipts_rejection order by first_seen_at desc, id desc limit ?) newest
+                        where type is not null and source is not null
+                        group by consumer, producer, type, source, schema_version, reason
+                        order by inputs desc limit 5000""")
+                .param(newest)
                 .query((row, number) -> new SourceCount(
                         row.getString(1),
                         row.getString(2),

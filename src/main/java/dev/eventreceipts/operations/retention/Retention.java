@@ -101,7 +101,11 @@ class Retention {
                             jobs.removeEnded(auditCutoff, BATCH_SIZE),
                             audit.removeEntries(auditCutoff, BATCH_SIZE))
                     .anyMatch(removed -> removed == BATCH_SIZE);
-            return isAnyBatchFull || searchFrom.isAfter(Instant.EPOCH) ? Result.BEHIND : Result.CAUGHT_UP;
+            if (isAnyBatchFull || searchFrom.isAfter(Instant.EPOCH)) {
+                return Result.BEHIND;
+            }
+            ledger.saveCaughtUpAt(now);
+            return Result.CAUGHT_UP;
         });
     }
 

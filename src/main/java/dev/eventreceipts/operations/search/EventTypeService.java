@@ -39,6 +39,9 @@ import tools.jackson.databind.node.LongNode;
 @Service
 public class EventTypeService {
 
+    /** Rejections have no counters, so only this many of the newest are read. */
+    private static final int MAX_REJECTIONS = 50_000;
+
     private final Traffic traffic;
     private final ContractRegistry contracts;
     private final RejectionQueries rejections;
@@ -60,7 +63,8 @@ public class EventTypeService {
     /**
      * @param schemaVersion absent for rejected events whose schema version could not be read
      * @param events how many were accepted
-     * @param rejected how many were rejected, even if a replay has accepted them since
+     * @param rejected how many were rejected, even if a replay has accepted them since. Only the newest 50,000
+     *     rejections of all types are counted
      */
     @Schema(name = "EventSender")
     public record Sender(
@@ -91,7 +95,7 @@ public class EventTypeService {
      *     subscribes to them
      */
     public List<EventType> find(@Nullable String type) {
-        Map<String, List<SourceCount>> rejected = rejections.countBySource().stream()
+        Map<String, List<SourceCount>> rejected = rejections.countBySource(MAX_REJECTIONS).stream()
                 .filter(group -> TextFilter.parse(type).matches(group.type()))
                 .collect(groupingBy(SourceCount::type));
         Map<String, List<Row>> types = rowsByType(null, type);

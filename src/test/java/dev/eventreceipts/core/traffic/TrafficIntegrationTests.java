@@ -271,10 +271,9 @@ class TrafficIntegrationTests {
             assertThat(receiver.get("/receipts?source=" + source + ":" + (events - 1))
                             .items())
                     .hasSize(1);
-            await().until(() ->
-                    receiver.get("/consumers/orders-projection@1/usage").text().contains("(other sources)"));
-            assertThat(receiver.get("/consumers/orders-projection@1/usage").body().findValues("count").stream()
-                            .mapToInt(count -> count.intValue())
+            await().until(() -> receiver.get("/types").text().contains("(other sources)"));
+            assertThat(receiver.get("/types").body().findParents("source").stream()
+                            .mapToInt(sender -> sender.path("events").intValue())
                             .sum())
                     .as("the events of rare sources are still counted")
                     .isGreaterThanOrEqualTo(events);

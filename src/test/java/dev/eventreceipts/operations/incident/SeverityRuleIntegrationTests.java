@@ -191,12 +191,6 @@ class SeverityRuleIntegrationTests {
                 send("plain.v2", ReceiverClient.newId(), "200");
             }
             assertThat(findCritical()).hasSize(1);
-
-            contracts.write("renamed", "{ id: renamed, types: [plain.v2] }");
-            await().until(() -> running.client().get("/consumers/renamed/usage").status() == 200);
-            assertThat(running.client().get("/consumers/renamed/usage").items())
-                    .as("a later subscriber has rejected nothing")
-                    .isEmpty();
         }
 
         /** Ends with one rejection after the last success. */

@@ -68,10 +68,10 @@ class EventReplayIntegrationTests {
             assertThat(receiptOf("b").at("/projection/status").asString()).isEqualTo("sent");
             assertThat(receiptOf("b").path("outcome").asString()).isIn("pending", "retrying", "delivered");
             assertThat(receiptOf("c").path("outcome").asString()).isEqualTo("filtered");
-            assertThat(receiver.get("/consumers/orders/usage?source=" + source)
-                            .body()
-                            .findValuesAsString("count"))
-                    .containsExactly("3");
+            assertThat(receiver.get("/types").body().findParents("source"))
+                    .filteredOn(sender -> sender.path("source").asString().equals(source))
+                    .extracting(sender -> sender.path("events").intValue())
+                    .containsExactly(3);
         }
 
         @Test

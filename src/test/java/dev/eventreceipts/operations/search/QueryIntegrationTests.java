@@ -2,9 +2,12 @@ package dev.eventreceipts.operations.search;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.eventreceipts.core.rejection.RejectionQueries;
+import dev.eventreceipts.core.rejection.RejectionQueries.SourceCount;
 import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.fixtures.OnH2;
 import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import java.util.ArrayList;
@@ -20,7 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.context.TestPropertySource;
+import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -35,7 +40,39 @@ class QueryIntegrationTests {
 
     @Nested
     @OnPostgres
-    class OnPostgresTests extends Queries {}
+    class OnPostgresTests extends Queries {
+
+        @Test
+        void typesReadOnlyTheNewestRejections(
+                @LocalServerPort int port,
+                @ReceiverBean RejectionQueries rejections,
+                @ReceiverBean JdbcTemplate jdbc,
+                @ReceiverBean TransactionTemplate transactions) {
+            new ReceiverClient(port).binary(ReceiverClient.newId(), ReceiverClient.data(3, "paid"));
+            String copyTheNewest = """
+                    insert into event_receipts_rejection
+                    select copy.*
+                    from (select * from event_receipts_rejection order by first_seen_at desc limit 1) r,
+                        generate_series(1, 5000) n,
+                        jsonb_populate_record(r::event_receipts_rejection, jsonb_build_object(
+                            'id', gen_random_uuid(), 'first_seen_at', r.first_seen_at + n * interval '1' second)) copy""";
+            String rowsRead = """
+                    select sum(pg_stat_get_xact_tuples_returned(oid)) from pg_class
+                    where relname like 'event_receipts_rejection%'""";
+
+            transactions.executeWithoutResult(status -> {
+                status.setRollbackOnly();
+                jdbc.update(copyTheNewest);
+                long before = jdbc.queryForList(rowsRead, Long.class).get(0);
+
+                List<SourceCount> counts = rejections.countBySource(100);
+
+                assertThat(jdbc.queryForList(rowsRead, Long.class).get(0) - before)
+                        .isBetween(100L, 500L);
+                assertThat(counts).extracting(SourceCount::count).containsExactly(100L);
+            });
+        }
+    }
 
     @TestPropertySource(properties = "event-receipts.contracts=${basedir:.}/http-samples/two-consumers/contracts")
     abstract static class Queries {
@@ -412,7 +449,7 @@ class QueryIntegrationTests {
         }
 
         @Test
-        void usageCountsEventsBySourceAndSchemaVersion() {
+        void typesCountEventsBySourceAndSchemaVersion() {
             String source = "urn:checkout:" + ReceiverClient.newId();
             for (int version : List.of(1, 2, 2, 3)) {
                 Map<String, String> headers =
@@ -421,16 +458,15 @@ class QueryIntegrationTests {
                 receiver.post("/events", headers, ReceiverClient.data(version, "paid"));
             }
 
-            JsonNode usage = items("/consumers/%s/usage?source=%s".formatted(FIRST, source));
-
-            assertThat(usage)
-                    .extracting(row -> "%s: %s %s"
+            assertThat(items("/types").findParents("source"))
+                    .filteredOn(sender -> sender.path("source").asString().equals(source))
+                    .extracting(sender -> "%s: %s accepted, %s rejected"
                             .formatted(
-                                    row.path("schemaVersion").asString(),
-                                    row.path("count"),
-                                    row.path("reason").asString("recorded")))
-                    .containsExactly("2: 2 recorded", "1: 1 recorded", "3: 1 schema-version-not-accepted");
-            assertThat(items("/consumers/%s/usage".formatted(FIRST))).hasSizeGreaterThanOrEqualTo(3);
+                                    sender.path("schemaVersion").asString(),
+                                    sender.path("events"),
+                                    sender.path("rejected")))
+                    .containsExactly(
+                            "1: 1 accepted, 0 rejected", "2: 2 accepted, 0 rejected", "3: 0 accepted, 1 rejected");
         }
 
         private String record(String subject) {

@@ -295,7 +295,6 @@ class ListenerIntegrationTests {
         assertThat(operator.get("/types?type=invoice.paid").body().findValuesAsString("schemaVersion"))
                 .contains("2025-09-30.clover")
                 .doesNotContain("0", "1", "*.clover");
-        assertThat(operator.get("/consumers/book/usage").text()).contains("2025-09-30.clover");
     }
 
     @Test
