@@ -27,7 +27,7 @@ class ModularityTests {
                     outbound.listener outbound.sender outbound.worker outbound.outbox
                     core.ledger core.rejection core.traffic
                     core.revision
-                    core.contract core.producer
+                    core.contract core.schema core.producer
                     core.provider core.trace core.cloudevent
                     core.detection
                     support.security support.job support.audit support.web support.database support.host
@@ -89,7 +89,7 @@ class ModularityTests {
     @Test
     void rulesUseNeitherTheDatabaseNorHttp() {
         forbid(
-                Stream.of("contract", "producer", "provider", "cloudevent")
+                Stream.of("contract", "schema", "producer", "provider", "cloudevent")
                         .map(name -> ROOT + ".core." + name)
                         .toList(),
                 ROOT + ".support.database",

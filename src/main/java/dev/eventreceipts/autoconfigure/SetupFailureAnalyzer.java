@@ -1,6 +1,6 @@
 package dev.eventreceipts.autoconfigure;
 
-import dev.eventreceipts.core.contract.InvalidContractException;
+import dev.eventreceipts.core.schema.InvalidContractException;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.diagnostics.FailureAnalysis;

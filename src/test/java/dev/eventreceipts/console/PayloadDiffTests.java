@@ -2,7 +2,7 @@ package dev.eventreceipts.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.core.contract.JsonValues;
+import dev.eventreceipts.core.schema.JsonValues;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;

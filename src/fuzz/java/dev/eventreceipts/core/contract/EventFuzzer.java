@@ -8,6 +8,7 @@ import dev.eventreceipts.core.cloudevent.EventRules;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.ledger.Candidate;
+import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.outbound.listener.BasketListener;
 import java.io.IOException;

@@ -8,6 +8,8 @@ import dev.eventreceipts.core.cloudevent.AvroData;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
+import dev.eventreceipts.core.schema.JsonSchema;
+import dev.eventreceipts.core.schema.JsonValues;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.math.BigDecimal;
 import java.util.List;

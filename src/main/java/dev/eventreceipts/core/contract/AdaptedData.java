@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.contract;
 
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.schema.JsonValues;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JacksonInject;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import dev.eventreceipts.core.schema.InvalidContractException;
+import dev.eventreceipts.core.schema.SchemaFiles;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;

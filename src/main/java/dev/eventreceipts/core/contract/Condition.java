@@ -2,6 +2,8 @@ package dev.eventreceipts.core.contract;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.eventreceipts.core.schema.InvalidContractException;
+import dev.eventreceipts.core.schema.JsonValues;
 import java.math.BigDecimal;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -3,6 +3,7 @@ package dev.eventreceipts.core.contract;
 import dev.eventreceipts.core.cloudevent.OwnEvents;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
+import dev.eventreceipts.core.schema.InvalidContractException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

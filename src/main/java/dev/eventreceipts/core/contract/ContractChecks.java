@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.contract;
 
 import dev.eventreceipts.core.cloudevent.AttributeSyntax;
+import dev.eventreceipts.core.schema.InvalidContractException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.contract;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.eventreceipts.core.schema.InvalidContractException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

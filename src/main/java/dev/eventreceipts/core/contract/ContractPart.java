@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.core.cloudevent.OwnEvents;
 import dev.eventreceipts.core.contract.AcceptedVersion.Adapter;
+import dev.eventreceipts.core.schema.InvalidContractException;
+import dev.eventreceipts.core.schema.JsonValues;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

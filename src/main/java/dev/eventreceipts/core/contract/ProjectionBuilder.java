@@ -5,6 +5,7 @@ import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.AcceptedVersion.Adapter;
 import dev.eventreceipts.core.contract.Binding.Found;
+import dev.eventreceipts.core.schema.JsonValues;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.eventreceipts.core.ledger;
 
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.core.cloudevent.Ids;
-import dev.eventreceipts.core.contract.JsonValues;
+import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.support.database.Database;
 import java.util.Comparator;
 import java.util.List;

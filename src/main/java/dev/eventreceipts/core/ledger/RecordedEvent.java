@@ -6,7 +6,7 @@ import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.StrictJson;
 import dev.eventreceipts.core.cloudevent.TraceContext;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
-import dev.eventreceipts.core.contract.JsonValues;
+import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.web.Conditions;
 import dev.eventreceipts.support.web.Sized;

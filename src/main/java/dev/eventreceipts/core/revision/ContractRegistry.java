@@ -3,7 +3,7 @@ package dev.eventreceipts.core.revision;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.contract.Contracts;
-import dev.eventreceipts.core.contract.InvalidContractException;
+import dev.eventreceipts.core.schema.InvalidContractException;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.web.ProblemException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.eventreceipts.core.revision;
 
-import dev.eventreceipts.core.contract.InvalidContractException;
+import dev.eventreceipts.core.schema.InvalidContractException;
 import java.util.List;
 
 /** A place where contracts are declared. {@code LocalContractRegistry} combines all beans of this type. */

@@ -2,10 +2,10 @@ package dev.eventreceipts.core.revision;
 
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
-import dev.eventreceipts.core.contract.InvalidContractException;
-import dev.eventreceipts.core.contract.SchemaFile;
-import dev.eventreceipts.core.contract.SchemaFiles;
 import dev.eventreceipts.core.producer.ProducerRegistry;
+import dev.eventreceipts.core.schema.InvalidContractException;
+import dev.eventreceipts.core.schema.SchemaFile;
+import dev.eventreceipts.core.schema.SchemaFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;

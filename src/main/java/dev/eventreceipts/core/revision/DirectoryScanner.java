@@ -1,6 +1,6 @@
 package dev.eventreceipts.core.revision;
 
-import dev.eventreceipts.core.contract.SchemaFile;
+import dev.eventreceipts.core.schema.SchemaFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;

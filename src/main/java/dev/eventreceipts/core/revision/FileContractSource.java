@@ -2,8 +2,8 @@ package dev.eventreceipts.core.revision;
 
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
-import dev.eventreceipts.core.contract.SchemaFiles;
 import dev.eventreceipts.core.producer.ProducerRegistry;
+import dev.eventreceipts.core.schema.SchemaFiles;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import java.io.IOException;

@@ -3,10 +3,10 @@ package dev.eventreceipts.core.revision;
 import dev.eventreceipts.core.cloudevent.OwnEvents;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
-import dev.eventreceipts.core.contract.InvalidContractException;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.provider.ProviderDefinition;
+import dev.eventreceipts.core.schema.InvalidContractException;
 import java.util.List;
 import org.springframework.stereotype.Component;
 

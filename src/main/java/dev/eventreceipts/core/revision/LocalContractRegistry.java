@@ -1,7 +1,7 @@
 package dev.eventreceipts.core.revision;
 
 import dev.eventreceipts.core.contract.Contracts;
-import dev.eventreceipts.core.contract.InvalidContractException;
+import dev.eventreceipts.core.schema.InvalidContractException;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;

@@ -2,9 +2,9 @@ package dev.eventreceipts.operations.compatibility;
 
 import dev.eventreceipts.core.cloudevent.StrictJson;
 import dev.eventreceipts.core.contract.ConsumerContract;
-import dev.eventreceipts.core.contract.InvalidContractException;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.Revision;
+import dev.eventreceipts.core.schema.InvalidContractException;
 import dev.eventreceipts.support.web.OperatorTextValidator;
 import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.ProblemException;

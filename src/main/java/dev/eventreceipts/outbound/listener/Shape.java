@@ -2,7 +2,7 @@ package dev.eventreceipts.outbound.listener;
 
 import dev.eventreceipts.core.contract.Binding.Found;
 import dev.eventreceipts.core.contract.Field;
-import dev.eventreceipts.core.contract.JsonValues;
+import dev.eventreceipts.core.schema.JsonValues;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

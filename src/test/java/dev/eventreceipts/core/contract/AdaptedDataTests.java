@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.fixtures.EventBuilder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -3,6 +3,10 @@ package dev.eventreceipts.core.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.eventreceipts.core.schema.InvalidContractException;
+import dev.eventreceipts.core.schema.JsonSchema;
+import dev.eventreceipts.core.schema.JsonValues;
+import dev.eventreceipts.core.schema.SchemaFiles;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatObject;
 
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.GeneratedChange.GeneratedField;
+import dev.eventreceipts.core.schema.JsonValues;
 import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
@@ -44,7 +45,7 @@ public class ChangePropertyTests {
 
             assertThatObject(after)
                     .as(describe(change))
-                    .usingComparator(JsonValues::compare)
+                    .usingComparator((one, other) -> JsonValues.same(one, other) ? 0 : 1)
                     .isEqualTo(before);
             outcomes.add(before.get("outcome").asString());
         }

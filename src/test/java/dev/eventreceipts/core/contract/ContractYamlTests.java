@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.eventreceipts.core.schema.InvalidContractException;
+import dev.eventreceipts.core.schema.JsonSchema;
+import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.fixtures.Project;
 import java.io.IOException;
 import java.io.InputStream;

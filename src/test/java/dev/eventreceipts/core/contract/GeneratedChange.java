@@ -3,6 +3,7 @@ package dev.eventreceipts.core.contract;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.fixtures.EventBuilder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

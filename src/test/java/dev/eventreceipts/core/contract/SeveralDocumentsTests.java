@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.schema.InvalidContractException;
+import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.fixtures.EventBuilder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.cloudevent.ViolationView;
+import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.fixtures.EventBuilder;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

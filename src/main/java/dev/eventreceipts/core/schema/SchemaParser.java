@@ -1,4 +1,4 @@
-package dev.eventreceipts.core.contract;
+package dev.eventreceipts.core.schema;
 
 import dev.eventreceipts.core.cloudevent.StrictJson;
 import java.math.BigDecimal;

@@ -1,7 +1,7 @@
-package dev.eventreceipts.core.contract;
+package dev.eventreceipts.core.schema;
 
-import dev.eventreceipts.core.contract.SchemaFile.Part;
-import dev.eventreceipts.core.contract.SchemaFile.Reference;
+import dev.eventreceipts.core.schema.SchemaFile.Part;
+import dev.eventreceipts.core.schema.SchemaFile.Reference;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package dev.eventreceipts.core.contract;
+package dev.eventreceipts.core.schema;
 
 import dev.eventreceipts.core.cloudevent.AttributeSyntax;
 import dev.eventreceipts.core.cloudevent.StrictJson;
@@ -35,7 +35,7 @@ public final class JsonValues {
     /**
      * Whether two JSON objects with the values that a consumer reads agree in every field that both contain.
      *
-     * @param one the text of a JSON object, as in {@link Verdict.Accepted#projection}
+     * @param one the text of a JSON object, such as a projection
      */
     public static boolean sameContent(String one, String other) {
         if (one.equals(other)) {
@@ -88,7 +88,7 @@ public final class JsonValues {
     }
 
     /** Whether the value is a number that is short enough to be written without an exponent. */
-    static boolean isOrdinaryNumber(JsonNode value) {
+    public static boolean isOrdinaryNumber(JsonNode value) {
         if (!value.isNumber()) {
             return false;
         }

@@ -1,4 +1,4 @@
-package dev.eventreceipts.core.contract;
+package dev.eventreceipts.core.schema;
 
 import com.networknt.schema.regex.RegularExpression;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package dev.eventreceipts.core.contract;
+package dev.eventreceipts.core.schema;
 
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.Schema;

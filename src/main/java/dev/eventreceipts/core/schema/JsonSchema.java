@@ -1,4 +1,4 @@
-package dev.eventreceipts.core.contract;
+package dev.eventreceipts.core.schema;
 
 import com.fasterxml.jackson.annotation.JacksonInject;
 import com.fasterxml.jackson.annotation.JsonCreator;
@@ -26,9 +26,11 @@ public record JsonSchema(@JsonValue String location, Map<String, String> files, 
 
     /** @throws InvalidContractException if there is no such schema, or it cannot be used */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
-    static JsonSchema load(String location, @JacksonInject("schemas") SchemaFiles files) {
-        ContractChecks.require(
-                isValidatorPresent(), "", "needs the dependency com.networknt:json-schema-validator, version 3");
+    public static JsonSchema load(String location, @JacksonInject("schemas") SchemaFiles files) {
+        if (!isValidatorPresent()) {
+            throw new InvalidContractException(
+                    "", "needs the dependency com.networknt:json-schema-validator, version 3");
+        }
         var resolver = new SchemaResolver(files);
         var validator = new NetworkntValidator(resolver.find(location), resolver);
         return new JsonSchema(location, Map.copyOf(resolver.usedFiles()), validator);
@@ -50,7 +52,7 @@ public record JsonSchema(@JsonValue String location, Map<String, String> files, 
      *
      * @param data a missing node where the event has none, or none that is JSON
      */
-    List<Violation> violations(JsonNode data, String consumer, String version) {
+    public List<Violation> violations(JsonNode data, String consumer, String version) {
         return schema.violations(data, consumer, version);
     }
 

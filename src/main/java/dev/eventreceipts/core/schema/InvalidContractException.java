@@ -1,10 +1,10 @@
-package dev.eventreceipts.core.contract;
+package dev.eventreceipts.core.schema;
 
 /** A contract is wrong. The message is one line: where, what is wrong, and what is allowed. */
 public class InvalidContractException extends RuntimeException {
 
-    final String place;
-    final String problem;
+    private final String place;
+    private final String problem;
 
     /**
      * @param place where the error is: a JSON Pointer into the contract or, once they are known, the file, line and

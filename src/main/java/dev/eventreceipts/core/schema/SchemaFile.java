@@ -1,4 +1,4 @@
-package dev.eventreceipts.core.contract;
+package dev.eventreceipts.core.schema;
 
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package dev.eventreceipts.core.contract;
+package dev.eventreceipts.core.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;

@@ -1,4 +1,4 @@
-package dev.eventreceipts.core.contract;
+package dev.eventreceipts.core.schema;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -133,7 +133,7 @@ class JsonSchemaTests {
     void unusableSchemaIsRejected(String schema, String problem) {
         assertThatExceptionOfType(InvalidContractException.class)
                 .isThrownBy(() -> schema(schema))
-                .satisfies(e -> assertThat(e.problem)
+                .satisfies(e -> assertThat(e.problem())
                         .startsWith("cannot be used: order.json" + problem)
                         .doesNotContain("\n", "Exception"));
     }

@@ -1,4 +1,4 @@
-package dev.eventreceipts.core.contract;
+package dev.eventreceipts.core.schema;
 
 import com.networknt.schema.AbsoluteIri;
 import com.networknt.schema.ExecutionContext;
@@ -14,8 +14,8 @@ import com.networknt.schema.keyword.AbstractKeywordValidator;
 import com.networknt.schema.keyword.KeywordType;
 import com.networknt.schema.keyword.KeywordValidator;
 import com.networknt.schema.path.NodePath;
-import dev.eventreceipts.core.contract.SchemaFile.Part;
-import dev.eventreceipts.core.contract.SchemaFile.Reference;
+import dev.eventreceipts.core.schema.SchemaFile.Part;
+import dev.eventreceipts.core.schema.SchemaFile.Reference;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
-package dev.eventreceipts.core.contract;
+package dev.eventreceipts.core.schema;
 
 import com.networknt.schema.Error;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.SpecificationVersion;
-import dev.eventreceipts.core.contract.SchemaFile.Part;
+import dev.eventreceipts.core.schema.SchemaFile.Part;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Set;
