@@ -43,7 +43,7 @@ public class MessageRetention implements FreeTexts {
     }
 
     /** Returns messages that have finished, but still keep their events' expired data from being removed. */
-    public List<UUID> findFinishedHolding(int limit) {
+    private List<UUID> findFinishedHolding(int limit) {
         String select = """
                 select receipt from event_receipts_outbox where retains_data = true and %s
                 order by retains_data, state limit ?""";
@@ -80,7 +80,7 @@ public class MessageRetention implements FreeTexts {
     }
 
     /** Returns those of the messages that are unfinished. */
-    public List<UUID> findUnfinished(List<UUID> receipts) {
+    private List<UUID> findUnfinished(List<UUID> receipts) {
         String select = "select receipt from event_receipts_outbox where receipt = any(?) and %s is not true";
         return jdbc.queryForList(select.formatted(MessageState.IS_FINISHED_SQL), UUID.class, SqlValues.ids(receipts));
     }

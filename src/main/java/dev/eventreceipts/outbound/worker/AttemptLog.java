@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/** Writes one log line for each attempt at a target. Several threads use it at once. */
+/** Writes one log line for each attempt of a consumer. Several threads use it at once. */
 final class AttemptLog {
 
     private static final Duration STACK_TRACE_INTERVAL = Duration.ofSeconds(10);

@@ -138,14 +138,16 @@ final class ConsumerWorker {
         stop();
     }
 
-    /** Waits until the last results are stored, but only a little longer than the target's timeout. */
-    void awaitEnd() throws InterruptedException {
-        thread.join(target.timeout().plusSeconds(3).toMillis());
+    /** Waits until the last results are stored, but only a little longer than the target's timeout since the stop. */
+    void awaitEnd(long stoppedAtNanos) throws InterruptedException {
+        Duration remaining = target.timeout().plusSeconds(3).minusNanos(System.nanoTime() - stoppedAtNanos);
+        TimeUnit.NANOSECONDS.timedJoin(thread, remaining.toNanos());
         isAbandoned = true;
     }
 
     private void run() {
-        skipBackoff();
+        tryToShortenBackoff(() -> store.forgetFailuresAtFormerTarget(consumer));
+        skipBackoffOfHandler();
         while (!isDone()) {
             runRound();
             if (!isDone()) {
@@ -153,24 +155,23 @@ final class ConsumerWorker {
             }
         }
         slots.shutDown();
-        skipBackoff();
+        skipBackoffOfHandler();
     }
 
     /**
-     * Makes those retries due now whose failure may no longer apply, because a deployment may have fixed the handler,
-     * or because they went to a former target. This happens when the worker starts. It happens again when the worker
-     * ends, because its last attempts may have failed after its successor had started.
+     * Makes a handler's retries due now. This happens at startup, because the deployment may have fixed the handler. It
+     * happens again at shutdown, because during a rolling deployment an old instance may have made that extra attempt
+     * with the old code.
      */
-    private void skipBackoff() {
-        if (isAbandoned) {
-            return;
+    private void skipBackoffOfHandler() {
+        if (sender.isHandler() && !isRetired && !isAbandoned) {
+            tryToShortenBackoff(() -> store.skipBackoff(consumer, quietTime()));
         }
+    }
+
+    private void tryToShortenBackoff(Runnable update) {
         try {
-            if (sender.isHandler() || isRetired) {
-                store.skipBackoff(consumer, quietTime());
-            } else if (!isStopping) {
-                store.skipBackoffOfEarlierRevisions(consumer, quietTime());
-            }
+            update.run();
         } catch (DataAccessException | TransactionException e) {
             log.warn("The failing messages of {} are retried only after their backoff", consumer, e);
         }
@@ -214,8 +215,7 @@ final class ConsumerWorker {
         } catch (DataAccessException | TransactionException e) {
             rounds.fail(e);
             log.debug("The outbox cannot use the database, and will try again", e);
-        } catch (
-                Throwable e) { // Keep the worker's thread alive, or the consumer would get no messages until a restart.
+        } catch (Throwable e) { // Keep the thread alive, or the consumer would get no messages until a restart.
             rounds.fail(e);
             log.error("The outbox worker of {} has hit an unexpected error, and continues", consumer, e);
         }

@@ -11,7 +11,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Decides how many messages a target gets, and from which queue. It uses no database, starts no thread, and is
+ * Decides how many messages of a consumer its target gets, and from which queue. It uses no database, starts no thread, and is
  * thread-safe. A <em>slot</em> is the capacity for one concurrent attempt; see {@link SenderPool}.
  *
  * <p><b>New messages go first</b>, so that events that keep failing do not hold up the others. Retries go first in
@@ -44,7 +44,7 @@ final class LeasePlanner {
     private long confirmedRetries;
 
     /**
-     * @param concurrency the number of slots: how many attempts the target may get at the same time
+     * @param concurrency the number of slots: how many attempts the consumer may make at the same time
      * @param batchSize the most messages of one attempt
      */
     LeasePlanner(int concurrency, int batchSize, CircuitBreaker breaker) {

@@ -135,6 +135,9 @@ public class WorkerManager implements SmartLifecycle, HealthIndicator {
      */
     @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS, scheduler = Schedulers.URGENT)
     void poll() {
+        if (!running) {
+            return; // The method stop may hold the lock for as long as an attempt takes.
+        }
         assignWorkers(contracts.freshIfAvailable());
         Map<String, ConsumerWorker> polled = Map.copyOf(workers);
         try {
@@ -151,6 +154,9 @@ public class WorkerManager implements SmartLifecycle, HealthIndicator {
     }
 
     private void wakeUp(ConsumerWorker worker, Poller.Range due) {
+        if (due.kind() != Poller.Kind.EXPIRED_LEASES && contracts.hasOtherListener(due.consumer())) {
+            return; // This work is for the instances that have the listener's active code.
+        }
         switch (due.kind()) {
             case NEW, RETRIES -> worker.wakeUp();
             case EXPIRED_LEASES -> worker.expireLeases();
@@ -168,9 +174,10 @@ public class WorkerManager implements SmartLifecycle, HealthIndicator {
         running = false;
         workers.values().forEach(ConsumerWorker::stop);
         retired.addAll(workers.values());
+        long stoppedAt = System.nanoTime();
         try {
             for (ConsumerWorker worker : retired) {
-                worker.awaitEnd();
+                worker.awaitEnd(stoppedAt);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

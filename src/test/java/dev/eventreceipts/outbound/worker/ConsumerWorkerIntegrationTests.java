@@ -92,12 +92,12 @@ class ConsumerWorkerIntegrationTests {
         String target = exchange.getRequestURI().getPath().substring(1);
         String subject = headers.getFirst("ce-subject");
         receive(target, headers.getFirst("ce-type"), headers.getFirst("ce-id"), subject);
-        WebServer.answer(target.startsWith("old") && subject.equals("down") ? 503 : 204).handle(exchange);
+        WebServer.answer(target.startsWith("old") && subject.endsWith("down") ? 503 : 204).handle(exchange);
     }
 
     private static void receive(String target, String consumer, String id, String subject) {
         CALLS.add(new Call(target, consumer, id));
-        if (target.startsWith("old") && subject.equals("held")) {
+        if (target.startsWith("old") && subject.startsWith("held")) {
             releaseOf(consumer).join();
         }
     }
@@ -121,14 +121,29 @@ class ConsumerWorkerIntegrationTests {
     void retriesThatFailedAtATargetOfStoppedInstancesAreDueAtTheNewOne() {
         declare("stranded", "gone", "");
         String message = send("stranded", "stranded-1", "any");
-        update("retry = true, attempts = 9, result = 'status 503', " + IN_LONG_BACKOFF, "stranded", "true");
+        update("retry = true, attempts = 9, failures = 9, result = 'status 503', " + IN_LONG_BACKOFF, "stranded", "true");
         await().untilAsserted(() -> assertThat(client.get("/incidents").text())
                 .contains("no running instance has gone for the consumer stranded"));
 
         declare("stranded", "new-mail", "");
 
         awaitOutcome(message, "delivered");
+        assertThat(client.get("/messages/" + message).at("/attempts")).isEqualTo("1");
         assertThat(findIds("new-mail", "stranded")).containsExactly("stranded-1");
+    }
+
+    @Test
+    void attemptThatFailsAtTheFormerTargetAfterTheChangeStartsOver() {
+        declare("late", "old-billing", "");
+        String message = send("late", "late-1", "held-and-down");
+        await().until(() -> findIds("old-billing", "late").size() == 1);
+        declare("late", "new-mail", "");
+        next.runTasksOf("WorkerManager");
+
+        releaseOf("late").complete(null);
+
+        awaitOutcome(message, "delivered");
+        assertThat(client.get("/messages/" + message).at("/attempts")).isEqualTo("1");
     }
 
     @ParameterizedTest
