@@ -90,6 +90,7 @@ public class BacklogService {
         boolean isAnyOnTheWay = unfinished.onTheWay().value() > 0;
         List<Backlog.Failure> failures =
                 causes.stream().limit(MAX_CAUSES).map(this::addExample).toList();
+        List<BlockedKey> blockedKeys = causes.isEmpty() ? List.of() : findBlockedKeys(consumer);
         Instant lastHour = clock.instant().minus(Duration.ofHours(1));
         return new Backlog(
                 consumer,
@@ -98,12 +99,21 @@ public class BacklogService {
                 unfinished,
                 failures,
                 causes.size() - failures.size(),
-                causes.isEmpty() ? List.of() : findBlockedKeys(consumer),
-                isAnyOnTheWay ? counts.findFirstDue(consumer).orElse(null) : null,
+                blockedKeys,
+                isAnyOnTheWay ? findNextAttempt(consumer, blockedKeys) : null,
                 isAnyOnTheWay && workers.isCircuitBreakerOpen(consumer),
                 counts.countChangedSince(consumer, List.of(MessageState.SUPERSEDED), lastHour),
                 missing,
                 isPaused);
+    }
+
+    /** If no message is pending, those that wait for their key follow at once, unless only blocked keys are left. */
+    private @Nullable Instant findNextAttempt(String consumer, List<BlockedKey> blockedKeys) {
+        return counts.findFirstDue(consumer).orElseGet(() -> {
+            boolean isStillSending = blockedKeys.isEmpty()
+                    || counts.count(consumer, List.of(MessageState.SENDING)).value() > 0;
+            return isStillSending ? clock.instant() : null;
+        });
     }
 
     private Backlog.Failure addExample(Cause cause) {
