@@ -305,7 +305,8 @@ class ListenerIntegrationTests {
 
         assertThat(outcomeOf(id, "book")).isEqualTo("failed");
         assertThat(effects(id, "book")).isEmpty();
-        assertThat(operator.get("/messages?target=book&outcome=failed").text()).contains("no such customer");
+        assertThat(operator.get("/messages?consumer=book&outcome=failed").text())
+                .contains("no such customer");
     }
 
     @Test

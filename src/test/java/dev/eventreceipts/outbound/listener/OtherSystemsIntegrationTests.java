@@ -233,7 +233,7 @@ class OtherSystemsIntegrationTests {
             passAnHour("a");
 
             assertThat(incidentsOf("a")).containsExactly("consumer-paused warning");
-            assertThat(incidentsOf("works")).isEmpty();
+            assertThat(incidentsOf("b")).isEmpty();
             String waiting = client.get("/receipts?consumer=a").at("/items/0/id");
             assertThat(client.get("/console/receipts/" + waiting).text()).contains("because a is paused");
             HtmlPage incident = page.getAnchorByText("a is paused").click();
@@ -275,7 +275,7 @@ class OtherSystemsIntegrationTests {
 
         awaitMessages("busy", "state = 'pending' and due_at = failed_at + interval '1 hour'", 5);
         assertThat(log)
-                .contains("busy has postponed the event", "The target busy is unavailable")
+                .contains("busy has postponed the event", "The target of busy is unavailable")
                 .doesNotContain("RateLimitedException");
     }
 
@@ -301,7 +301,7 @@ class OtherSystemsIntegrationTests {
         sendMany("tenants", 11);
 
         awaitMessages("tenants", "state = 'confirmed'", 1);
-        assertThat(log).doesNotContain("The target tenants is unavailable");
+        assertThat(log).doesNotContain("The target of tenants is unavailable");
     }
 
     @Test
@@ -327,7 +327,7 @@ class OtherSystemsIntegrationTests {
         sendAsOneList("quota", 6);
 
         awaitMessages("quota", "state = 'confirmed' and attempts = 2", 6);
-        assertThat(log).doesNotContain("The target quota is unavailable");
+        assertThat(log).doesNotContain("The target of quota is unavailable");
     }
 
     @Test
@@ -345,7 +345,7 @@ class OtherSystemsIntegrationTests {
         eventually(() -> client.get("/console/chart?consumer=shown").text().contains("postponed attempts"));
         assertThat(running.bean(MeterRegistry.class)
                         .get("event_receipts.outbox.attempts")
-                        .tag("target", "shown")
+                        .tag("consumer", "shown")
                         .timers())
                 .extracting(timer -> timer.getId().getTag("outcome"))
                 .containsExactly("postponed");

@@ -245,15 +245,17 @@ abstract class AbstractOutboxIntegrationTests {
                 .toList();
     }
 
-    int count(String target, String condition) {
-        return jdbc.queryForList("select 1 from event_receipts_outbox where target = ? and " + condition, target)
+    /** Counts messages of the consumer {@code name@1}. */
+    int count(String name, String condition) {
+        return jdbc.queryForList("select 1 from event_receipts_outbox where consumer = ? and " + condition, name + "@1")
                 .size();
     }
 
-    void removeMessages(String target) {
+    /** Takes all messages away from the consumer {@code name@1}. */
+    void removeMessages(String name) {
         jdbc.update(
-                "update event_receipts_outbox set target = 'removed', state = 'dismissed', lease = null, failed_at = null where target = ?",
-                target);
+                "update event_receipts_outbox set consumer = 'removed', state = 'dismissed', lease = null, failed_at = null where consumer = ?",
+                name + "@1");
     }
 
     HtmlPage open(String path) throws IOException {

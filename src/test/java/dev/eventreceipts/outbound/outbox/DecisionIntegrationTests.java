@@ -47,17 +47,17 @@ class DecisionIntegrationTests {
         @Tag("slow")
         void thousandsAreSentAgainWithOneRequest() {
             jdbc.batchUpdate(
-                    "insert into event_receipts_outbox (receipt, consumer, target, state) values (?, 'crowd@1', 'crowd', 'failed')",
+                    "insert into event_receipts_outbox (receipt, consumer, state) values (?, 'crowd@1', 'failed')",
                     Stream.generate(() -> new Object[] {UUID.randomUUID()})
                             .limit(2000)
                             .toList());
             Response response =
-                    receiver.postJson("/messages/retry?target=crowd&outcome=failed", "{\"reason\":\"test\"}");
+                    receiver.postJson("/messages/retry?consumer=crowd@1&outcome=failed", "{\"reason\":\"test\"}");
             assertThat(response.status()).isEqualTo(202);
             // On a slow machine, the background begins before the request has ended.
             assertThat(response.body().path("changed").intValue()).isBetween(1000, 1999);
             await().until(() -> count("crowd", "state = 'pending' and due_at <= current_timestamp") == 2000);
-            jdbc.update("delete from event_receipts_outbox where target = 'crowd'");
+            jdbc.update("delete from event_receipts_outbox where consumer = 'crowd@1'");
         }
 
         @Test
@@ -65,7 +65,7 @@ class DecisionIntegrationTests {
             removeMessages("mail");
             String message = deliverUntil("uncertain", "mail", "500");
 
-            Response page = getWhileMoving("/messages?consumer=mail@1", search, "routes", message, "state = 'failed'");
+            Response page = getWhileMoving("/messages?consumer=mail@1", search, "queries", message, "state = 'failed'");
 
             assertThat(page.body().findValuesAsString("id")).contains(message);
         }
@@ -147,7 +147,8 @@ class DecisionIntegrationTests {
                     .contains("has removed");
             assertThat(resend("/messages/" + uncertain + "/resend").status()).isEqualTo(409);
 
-            assertThat(resend("/messages/resend?target=mail").text()).isEqualTo("{\"changed\":2,\"withoutData\":1}");
+            assertThat(resend("/messages/resend?consumer=mail@1").text())
+                    .isEqualTo("{\"changed\":2,\"withoutData\":1}");
             messages.forEach(message -> awaitOutcome(message, "delivered"));
 
             assertThat(ids).map(id -> REQUESTS.get(id).size()).containsExactly(2, 2, 1);
@@ -157,31 +158,41 @@ class DecisionIntegrationTests {
         @ParameterizedTest
         @ValueSource(strings = {"retry?", "resend?", "confirm?outcome=uncertain&", "dismiss?outcome=failed&"})
         void bulkDecisionRejectsAMistypedName(String decision) {
-            for (String name : List.of("consumer", "target")) {
-                Response response = resend("/messages/" + decision + name + "=biling");
+            Response response = resend("/messages/" + decision + "consumer=biling");
 
-                assertThat(response.line()).isEqualTo("400  invalid-parameter");
-                assertThat(response.at("/detail")).startsWith("There is no " + name);
-            }
-            assertThat(resend("/messages/" + decision + "target=billing&source=urn:none&id=none")
+            assertThat(response.line()).isEqualTo("400  invalid-parameter");
+            assertThat(response.at("/detail")).startsWith("There is no consumer");
+            assertThat(resend("/messages/" + decision + "consumer=billing@1&source=urn:none&id=none")
                             .at("/changed"))
                     .isEqualTo("0");
         }
 
+        /** If the parameter were ignored, the decision would cover the messages of all consumers. */
+        @Test
+        void bulkDecisionByTargetIsRejectedAndChangesNothing() {
+            String message = deliverUntil("failed", "billing", "422");
+
+            Response response = receiver.postJson("/messages/dismiss?target=x&outcome=failed", "{\"reason\":\"test\"}");
+
+            assertThat(response.line()).isEqualTo("400  invalid-parameter");
+            assertThat(receiver.get("/messages/" + message).at("/outcome")).isEqualTo("failed");
+        }
+
         @Test
         void listingMergesStatesAndGoesOnBehindMessagesThatDoNotMatch() {
-            String target = ReceiverClient.newId();
+            String name = ReceiverClient.newId();
+            String consumer = name + "@1";
             List<String> messages = deliverMany(3, "billing", "200");
             for (int i = 0; i < 3; i++) {
                 awaitOutcome(messages.get(i), "delivered");
                 jdbc.update(
-                        "update event_receipts_outbox set target = ?, state = ?, changed_at = timestamp '200%d-01-01 00:00:00' where receipt = ?"
+                        "update event_receipts_outbox set consumer = ?, state = ?, changed_at = timestamp '200%d-01-01 00:00:00' where receipt = ?"
                                 .formatted(3 - i),
-                        target,
+                        consumer,
                         i == 1 ? "uncertain" : "failed",
                         UUID.fromString(messages.get(i)));
             }
-            String query = "/messages?limit=2&target=" + target;
+            String query = "/messages?limit=2&consumer=" + consumer;
             Response first = receiver.get(query);
             Response second = receiver.get(query + "&cursor=" + first.at("/next"));
             assertThat(List.of(first.at("/items/0/id"), first.at("/items/1/id"), second.at("/items/0/id")))
@@ -189,9 +200,9 @@ class DecisionIntegrationTests {
             assertThat(second.body().path("next").isMissingNode()).isTrue();
 
             jdbc.update(
-                    "insert into event_receipts_outbox (receipt, consumer, target, state) select cast(lpad(cast(n as varchar), 32, '0') as uuid), 'other@1', ?, 'failed' from generate_series(1, 500) as s (n)",
-                    target);
-            String filter = "?outcome=failed&target=%s&consumer=%s".formatted(target, first.at("/items/0/consumer"));
+                    "insert into event_receipts_outbox (receipt, consumer, state) select cast(lpad(cast(n as varchar), 32, '0') as uuid), ?, 'failed' from generate_series(1, 500) as s (n)",
+                    consumer);
+            String filter = "?outcome=failed&type=billing&consumer=" + consumer;
             Response page = receiver.get("/messages" + filter);
             while (page.items().isEmpty()) {
                 assertThat(page.at("/next")).isNotEmpty();
@@ -199,9 +210,9 @@ class DecisionIntegrationTests {
             }
             assertThat(page.at("/items/0/id")).isEqualTo(messages.get(0));
             receiver.postJson("/messages/dismiss" + filter, "{\"reason\":\"test\"}");
-            await().untilAsserted(() ->
-                    assertThat(count(target, "state = 'dismissed'")).isEqualTo(2));
-            jdbc.update("delete from event_receipts_outbox where target = ?", target);
+            await().untilAsserted(
+                            () -> assertThat(count(name, "state = 'dismissed'")).isEqualTo(2));
+            jdbc.update("delete from event_receipts_outbox where consumer = ?", consumer);
         }
 
         @Test
@@ -209,7 +220,8 @@ class DecisionIntegrationTests {
             String id = ReceiverClient.newId();
             String message = deliver(id, "mail", "500-200");
             awaitOutcome(message, "uncertain");
-            assertThat(receiver.get("/messages?outcome=uncertain&target=mail").text())
+            assertThat(receiver.get("/messages?outcome=uncertain&consumer=mail@1")
+                            .text())
                     .contains(message);
 
             assertThat(receiver.postJson("/messages/" + message + "/retry", "{}")
@@ -227,15 +239,14 @@ class DecisionIntegrationTests {
         }
 
         @Test
-        void statusCountsWhatEachTargetGotAndWhatNeedsADecision() {
-            TargetStatus before = reports.find("billing");
+        void backlogCountsWhatNeedsADecisionAndNotWhatWasDelivered() {
+            OutcomeCounts before = reports.find("billing@1").counts();
             awaitOutcome(deliver(ReceiverClient.newId(), "billing", "200"), "delivered");
             awaitOutcome(deliver(ReceiverClient.newId(), "billing", "422"), "failed");
-            TargetStatus after = reports.find("billing");
-            assertThat(after.delivered().value()).isEqualTo(before.delivered().value() + 1);
-            assertThat(after.unfinished().failed().value())
-                    .isEqualTo(before.unfinished().failed().value() + 1);
-            assertThat(after.unfinished().onTheWay().value()).isZero();
+            OutcomeCounts after = reports.find("billing@1").counts();
+            assertThat(after.total().value()).isEqualTo(before.total().value() + 1);
+            assertThat(after.failed().value()).isEqualTo(before.failed().value() + 1);
+            assertThat(after.onTheWay().value()).isZero();
         }
 
         @Test
@@ -244,8 +255,8 @@ class DecisionIntegrationTests {
             String second = deliver(ReceiverClient.newId(), "billing", "422");
             awaitOutcome(first, "failed");
             awaitOutcome(second, "failed");
-            Response decided =
-                    receiver.postJson("/messages/dismiss?outcome=failed&target=billing", "{\"reason\":\"wrong path\"}");
+            Response decided = receiver.postJson(
+                    "/messages/dismiss?outcome=failed&consumer=billing@1", "{\"reason\":\"wrong path\"}");
             assertThat(Integer.parseInt(decided.at("/changed"))).isGreaterThanOrEqualTo(2);
             assertThat(receiver.get("/messages/" + second).at("/outcome")).isEqualTo("dismissed");
         }

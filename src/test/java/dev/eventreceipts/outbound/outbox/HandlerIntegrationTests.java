@@ -80,7 +80,7 @@ class HandlerIntegrationTests {
                     .containsExactly(lost, lost, "committed");
             assertThat(receiver.get("/messages/" + message).at("/history/0/code"))
                     .isEqualTo("lost");
-            assertThat(receiver.get("/target-failures").text()).contains(lost);
+            assertThat(receiver.get("/backlogs").text()).contains(lost);
             await().untilAsserted(() -> assertThat(log).containsPattern("Attempt 5 .*" + id + ".* has no result"));
             decide(message, "dismiss");
         }

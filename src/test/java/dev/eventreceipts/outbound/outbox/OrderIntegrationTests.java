@@ -48,6 +48,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import tools.jackson.databind.JsonNode;
 
 /** Order by key, as a URL sees it. The tests answer each request by hand, and each has a key of its own. */
 @Tag("core")
@@ -96,9 +97,9 @@ class OrderIntegrationTests {
             JdbcTemplate jdbc = running.bean(JdbcTemplate.class);
             Sequencer sequencer = running.bean(Sequencer.class);
             String insert = """
-                    insert into event_receipts_outbox (receipt, target, consumer, state, ordering_key, order_mode, version,
+                    insert into event_receipts_outbox (receipt, consumer, state, ordering_key, order_mode, version,
                         place, check_at)
-                    select gen_random_uuid(), 'many', 'many', 'waiting', md5(?)::uuid, 'LATEST', n, 0,
+                    select gen_random_uuid(), 'many', 'waiting', md5(?)::uuid, 'LATEST', n, 0,
                         case when n = 1 then current_timestamp end
                     from generate_series(1, ?) n""";
             String confirmHeads = """
@@ -108,8 +109,8 @@ class OrderIntegrationTests {
                     select sum(pg_stat_get_xact_tuples_returned(oid)) from pg_class
                     where relname like 'event_receipts_outbox%'""";
             jdbc.update("""
-                    insert into event_receipts_outbox (receipt, target, consumer, state, due_at, ordering_key, version, place)
-                    select gen_random_uuid(), 'many', 'many', 'confirmed', null, md5('key' || n % 1000)::uuid, n, 0
+                    insert into event_receipts_outbox (receipt, consumer, state, due_at, ordering_key, version, place)
+                    select gen_random_uuid(), 'many', 'confirmed', null, md5('key' || n % 1000)::uuid, n, 0
                     from generate_series(1, ?) n""", confirmedBefore);
             jdbc.execute("vacuum analyze event_receipts_outbox");
             running.bean(Database.class).runInWriteTransaction(() -> {
@@ -160,8 +161,8 @@ class OrderIntegrationTests {
         void backlogFlowsInOrderBeforeAllOfItsMessagesAreChecked() {
             JdbcTemplate jdbc = running.bean(JdbcTemplate.class);
             String insert = """
-        insert into event_receipts_outbox (receipt, target, consumer, state, ordering_key, order_mode, version, place, check_at)
-        values (?, 'piled', 'piled', ?, ?, 'STRICT', ?, 0, ?)""";
+        insert into event_receipts_outbox (receipt, consumer, state, ordering_key, order_mode, version, place, check_at)
+        values (?, 'piled', ?, ?, 'STRICT', ?, 0, ?)""";
             UUID key = UUID.randomUUID();
             List<Object[]> rows = IntStream.range(0, 2_100)
                     .mapToObj(n -> new Object[] {
@@ -251,6 +252,15 @@ class OrderIntegrationTests {
                 exchange.sendResponseHeaders(status, -1);
             }
             exchange.close();
+        }
+
+        private JsonNode findBacklog(String consumer) {
+            return receiver.get("/backlogs")
+                    .items()
+                    .valueStream()
+                    .filter(backlog -> backlog.path("consumer").asString().equals(consumer))
+                    .findFirst()
+                    .orElseThrow();
         }
 
         private BlockingQueue<Request> requestsOf(String customer) {
@@ -379,7 +389,7 @@ class OrderIntegrationTests {
 
             Request created = expect("created");
             awaitState("updated", "waiting"); // Its retry is due, and the key is taken.
-            assertThat(receiver.get("/target-failures").at("/items/0/nextAttemptAt"))
+            assertThat(findBacklog("one-at-a-time").path("nextAttemptAt").asString())
                     .endsWith("Z");
             created.answer(200);
             expect("updated").answer(200);
@@ -439,11 +449,11 @@ class OrderIntegrationTests {
             awaitState("head", "failed");
             assertThatOnlyOtherKeysGoOn("strict");
 
-            Response incidents = receiver.get("/target-failures");
-            assertThat(incidents.at("/items/0/blockedKeys/0/key")).isEqualTo(key);
-            assertThat(incidents.at("/items/0/blockedKeys/0/head/result")).isEqualTo("status 422");
+            JsonNode backlog = findBacklog("strict");
+            assertThat(backlog.at("/blockedKeys/0/key").asString()).isEqualTo(key);
+            assertThat(backlog.at("/blockedKeys/0/head/result").asString()).isEqualTo("status 422");
             try (WebClient browser = Browsers.withoutScripts()) {
-                HtmlPage page = browser.getPage("http://127.0.0.1:" + running.port() + "/console/consumer?target=crm");
+                HtmlPage page = browser.getPage("http://127.0.0.1:" + running.port() + "/console/consumer?id=strict");
                 assertThat(page.asNormalizedText())
                         .contains("The key " + key + " is blocked", "status 422", "2 events are pending behind it");
                 page.<HtmlInput>querySelector("input[id^=reason-]").setValue("the customer has left");
@@ -526,7 +536,13 @@ class OrderIntegrationTests {
             atOldTarget.answer(200);
             expect("b").answer(200);
             expect("c").answer(200);
-            assertThat(receiver.get(messages.get(key + "b")).at("/target")).isEqualTo("crm");
+            // Both targets have the same URL, but only the new one is idempotent.
+            String leasedAsIdempotent = "select idempotent from event_receipts_outbox where receipt = ?";
+            assertThat(List.of("a", "b", "c"))
+                    .map(name -> UUID.fromString(
+                            receiver.get(messages.get(key + name)).at("/id")))
+                    .map(id -> running.bean(JdbcTemplate.class).queryForObject(leasedAsIdempotent, Boolean.class, id))
+                    .containsExactly(false, true, true);
         }
 
         @Test
@@ -595,7 +611,7 @@ class OrderIntegrationTests {
             await().ignoreExceptions()
                     .untilAsserted(() -> assertThat(running.bean(MeterRegistry.class)
                                     .get("event_receipts.outbox.superseded")
-                                    .tag("target", "tally")
+                                    .tag("consumer", "tallied")
                                     .counter()
                                     .count())
                             .isEqualTo(2));

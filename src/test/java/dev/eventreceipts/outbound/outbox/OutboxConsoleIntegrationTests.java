@@ -54,7 +54,7 @@ class OutboxConsoleIntegrationTests {
                     UUID.fromString(awaitOutcome(message, "failed").at("/id")));
             assertThat(open(page).querySelectorAll(".timeline .rejected")).hasSize(1);
 
-            receiver.postJson("/messages/retry?target=billing&outcome=failed&id=" + id, "{\"reason\":\"test\"}");
+            receiver.postJson("/messages/retry?consumer=billing@1&outcome=failed&id=" + id, "{\"reason\":\"test\"}");
             awaitOutcome(message, "delivered");
 
             assertThat(open(page).querySelectorAll("main .rejected, main .bad")).isEmpty();
@@ -72,8 +72,10 @@ class OutboxConsoleIntegrationTests {
             assertThat(open("/console/consumer?id=billing@1").asNormalizedText())
                     .containsSubsequence("status 422", "12 failed")
                     .doesNotContain("Confirm");
-            Response incidents = receiver.get("/target-failures");
-            assertThat(incidents.at("/items/0/causes/0/events")).isEqualTo("12");
+            assertThat(receiver.get("/backlogs").items())
+                    .filteredOn(backlog -> backlog.path("consumer").asString().equals("billing@1"))
+                    .map(backlog -> backlog.at("/failures/0/cause/events").asString())
+                    .containsExactly("12");
 
             submit(open("/console/consumer?id=billing@1"), "Retry all");
 
@@ -108,8 +110,7 @@ class OutboxConsoleIntegrationTests {
             assertThat(submit(page, "Dismiss 1 failed event")).contains("applied to 1 event.");
 
             awaitOutcome(own, "dismissed");
-            assertThat(page.getAnchorByText("ended@1").getHrefAttribute()).contains("/console/consumer?id=ended");
-            HtmlPage ended = open("/console/consumer?target=mail");
+            HtmlPage ended = open("/console/consumer?id=ended@1");
             assertThat(ended.asNormalizedText())
                     .contains("has ended", "1 failed")
                     .doesNotContain("Retry");
@@ -138,7 +139,7 @@ class OutboxConsoleIntegrationTests {
                             assertThat(button.getTextContent()).startsWithIgnoringCase(button.getValueAttribute()))
                     .anyMatch(button -> button.getTextContent().startsWith(label));
             assertThat(decide(message, wrongVerb).at("/detail")).contains(advice);
-            assertThat(resend("/messages/" + wrongVerb + "?target=mail&outcome=" + state)
+            assertThat(resend("/messages/" + wrongVerb + "?consumer=mail@1&outcome=" + state)
                             .at("/detail"))
                     .contains(advice);
 
@@ -155,13 +156,13 @@ class OutboxConsoleIntegrationTests {
             removeMessages("serial");
             deliverMany(5, "serial", "503");
             await().until(() -> count("serial", "state = 'pending' and result is not null") == 5);
-            assertThat(reports.find("serial").circuitBreakerOpen()).isTrue();
+            assertThat(reports.find("serial@1").circuitBreakerOpen()).isTrue();
             jdbc.update(
-                    "update event_receipts_outbox set due_at = timestamp with time zone '2100-01-01 00:00:00+00', state = 'pending', lease = null where target = 'serial'");
+                    "update event_receipts_outbox set due_at = timestamp with time zone '2100-01-01 00:00:00+00', state = 'pending', lease = null where consumer = 'serial@1'");
             jdbc.update("update event_receipts_event set subject = '200' where type = 'serial'");
             HtmlPage incident = open("/console/consumer?id=serial@1");
             assertThat(incident.asNormalizedText()).contains("next automatic attempt is at 2100-01-01", "5 retrying");
-            assertThat(incident.getAnchorByText("Events do not reach serial")
+            assertThat(incident.getAnchorByText("Events of serial@1 do not reach serial")
                             .<HtmlPage>click()
                             .asXml())
                     .contains("/console/runbooks#target-unreachable");
@@ -180,11 +181,11 @@ class OutboxConsoleIntegrationTests {
         void openCircuitBreakerIsNotShownOnceNoMessageWaits() throws IOException {
             removeMessages("serial");
             deliverMany(5, "serial", "503");
-            await().until(() -> reports.find("serial").circuitBreakerOpen());
+            await().until(() -> reports.find("serial@1").circuitBreakerOpen());
 
             removeMessages("serial");
 
-            assertThat(reports.find("serial").circuitBreakerOpen()).isFalse();
+            assertThat(reports.find("serial@1").circuitBreakerOpen()).isFalse();
             assertThat(open("/console").asNormalizedText()).doesNotContain("circuit breaker open");
             deliverUntil("delivered", "serial", "200");
         }
@@ -220,7 +221,7 @@ class OutboxConsoleIntegrationTests {
                             "3 uncertain",
                             "status 500",
                             "2 uncertain",
-                            "Look up the uncertain events in mail");
+                            "Look up the uncertain events in POST http://");
 
             assertThat(submit(press(incident, "Retry 2 uncertain events"), "Retry 2 events"))
                     .contains("applied to 2 events.")
@@ -229,7 +230,7 @@ class OutboxConsoleIntegrationTests {
             errors.forEach(message -> awaitOutcome(message, "delivered"));
             incident = open("/console/consumer?id=mail@1");
             assertThat(incident.asNormalizedText()).contains("3 uncertain");
-            assertThat(open("/console").asNormalizedText()).doesNotContain("Events do not reach mail");
+            assertThat(open("/console").asNormalizedText()).doesNotContain("do not reach mail");
             assertThat(submit(open("/console/consumer?id=mail@1"), "Retry 3 uncertain events"))
                     .contains("Retry 3 events?", "process them twice");
             HtmlPage list = incident.getAnchorByText("3 uncertain").click();
@@ -260,7 +261,7 @@ class OutboxConsoleIntegrationTests {
             jdbc.update("""
                     update event_receipts_outbox
                     set state = 'pending', due_at = timestamp with time zone '2100-01-01 00:00:00+00'
-                    where target = 'mail'""");
+                    where consumer = 'mail@1'""");
             deliverUntil("delivered", "mail", "200");
 
             assertThat(open("/console/consumer?id=mail@1").asNormalizedText())

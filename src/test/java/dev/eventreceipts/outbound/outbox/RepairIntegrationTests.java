@@ -44,7 +44,7 @@ class RepairIntegrationTests {
         @BeforeEach
         @AfterEach
         void removeMessages() {
-            List.of("billing", "mail", "invoices").forEach(this::removeMessages);
+            List.of("billing", "mail", "reminders", "invoices").forEach(this::removeMessages);
         }
 
         @Test
@@ -163,10 +163,10 @@ class RepairIntegrationTests {
         @Test
         void consumersThatShareATargetHaveAnIncidentEach() {
             deliverUntil("failed", "mail", "422");
-            leaveBehind(deliverUntil("failed", "billing", "400"), "target = 'mail'");
+            deliverUntil("failed", "reminders", "400");
 
             assertThat(findIncident("mail@1").path("detail").asString()).startsWith("The cause: status 422.");
-            assertThat(findIncident("billing@1").path("detail").asString()).startsWith("The cause: status 400.");
+            assertThat(findIncident("reminders@1").path("detail").asString()).startsWith("The cause: status 400.");
         }
 
         @Test
@@ -186,7 +186,7 @@ class RepairIntegrationTests {
         @Test
         void retryLeavesAnAttemptWithoutAResultAlone() {
             String message = deliverUntil("failed", "mail", "422-200");
-            leaveBehind(message, "consumer = 'crowd@1', target = 'crowd', state = 'sending', due_at = changed_at");
+            leaveBehind(message, "consumer = 'crowd@1', state = 'sending', due_at = changed_at");
 
             assertThat(retry("/messages/retry?consumer=crowd@1").at("/changed")).isEqualTo("0");
 

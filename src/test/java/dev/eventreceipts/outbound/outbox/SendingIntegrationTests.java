@@ -6,20 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.standardwebhooks.Webhook;
+import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.fixtures.OnH2;
 import dev.eventreceipts.fixtures.OnPostgres;
 import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
-import dev.eventreceipts.operations.message.BacklogMetrics;
-import dev.eventreceipts.operations.message.MessageDetector;
 import dev.eventreceipts.outbound.worker.Sender;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.SqlValues;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.http.HttpHeaders;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -55,17 +53,17 @@ class SendingIntegrationTests {
             transactions.executeWithoutResult(transaction -> {
                 transaction.setRollbackOnly();
                 jdbc.execute("""
-                        insert into event_receipts_outbox (receipt, target, consumer, retry)
-                        select gen_random_uuid(), 'many', 'many@1', n > 10000 from generate_series(1, 20000) n;
+                        insert into event_receipts_outbox (receipt, consumer, retry)
+                        select gen_random_uuid(), 'many@1', n > 10000 from generate_series(1, 20000) n;
                         analyze event_receipts_outbox""");
                 for (LeaseQuota.Queue queue : LeaseQuota.Queue.values()) {
                     List<String> plan = JdbcClient.create(jdbc)
-                            .sql("explain (analyze, buffers off) " + MessageUpdater.leaseSql(queue, 1))
+                            .sql("explain (analyze, buffers off) " + MessageUpdater.leaseSql(queue))
                             .param("lease", UUID.randomUUID())
                             .param("duration", 1)
-                            .param("target", "many")
-                            .param("consumer0", "many@1")
-                            .param("bound0", SqlValues.timestamp(Instant.EPOCH))
+                            .param("idempotent", true)
+                            .param("consumer", "many@1")
+                            .param("bound", SqlValues.timestamp(Instant.EPOCH))
                             .param("limit", 16)
                             .query(String.class)
                             .list();
@@ -85,26 +83,20 @@ class SendingIntegrationTests {
             transactions.executeWithoutResult(transaction -> {
                 transaction.setRollbackOnly();
                 jdbc.execute("""
-                        insert into event_receipts_outbox (receipt, target, consumer, due_at)
-                        select gen_random_uuid(), 'shared', case when n <= 20000 then 'other' else 'own-' || n % 2 end,
+                        insert into event_receipts_outbox (receipt, consumer, due_at)
+                        select gen_random_uuid(), case when n <= 20000 then 'other' else 'own-' || n % 2 end,
                             current_timestamp - interval '1 day' + n * interval '1 second'
                         from generate_series(1, 30000) n;
                         analyze event_receipts_outbox""");
                 long before = countRowsRead();
 
-                updates.lease(
-                        UUID.randomUUID(),
-                        Duration.ZERO,
-                        "shared",
-                        Map.of("own-0", Instant.EPOCH, "own-1", Instant.EPOCH),
-                        LeaseQuota.Queue.NEW,
-                        6);
+                updates.lease(UUID.randomUUID(), new StubTarget(), "own-0", Instant.EPOCH, LeaseQuota.Queue.NEW, 3);
 
                 assertThat(countRowsRead() - before).isLessThan(100);
                 assertThat(jdbc.queryForList(
-                                "select consumer from event_receipts_outbox where target = 'shared' and state = 'sending'",
+                                "select consumer from event_receipts_outbox where consumer in ('other', 'own-0', 'own-1') and state = 'sending'",
                                 String.class))
-                        .containsExactlyInAnyOrder("own-0", "own-0", "own-0", "own-1", "own-1", "own-1");
+                        .containsExactly("own-0", "own-0", "own-0");
             });
         }
 
@@ -117,77 +109,46 @@ class SendingIntegrationTests {
                 @ReceiverBean Database database,
                 @ReceiverBean MessageRepository messages,
                 @ReceiverBean MessageUpdater updates,
-                @ReceiverBean MessageRouter routes,
+                @ReceiverBean ContractRegistry contracts,
                 @ReceiverBean DatabaseClock clock,
                 @ReceiverBean Sequencer sequencer,
                 @ReceiverBean PauseService pauses,
                 @ReceiverBean Sender.Source senders) {
-            Poller poller = new Poller(jdbc, routes, clock); // The scheduled one would move the bounds during the test.
+            Poller poller = new Poller(jdbc, clock); // The scheduled one would move the bounds during the test.
             var store = new OutboxStore(
-                    database, jdbc, messages, updates, routes, sequencer, poller, new SimpleMeterRegistry(), pauses);
+                    database, jdbc, messages, updates, contracts, sequencer, poller, new SimpleMeterRegistry(), pauses);
             Target target = senders.byTarget().keySet().stream()
                     .filter(each -> each.name().equals("verbatim"))
                     .findFirst()
                     .orElseThrow();
             String message = deliverUntil("delivered", "verbatim", "200");
             sequencer.noteOrderedMessages("verbatim@1");
-            poller.poll(List.of("verbatim"));
+            poller.poll(List.of("verbatim@1"));
             transactions.executeWithoutResult(transaction -> {
                 transaction.setRollbackOnly();
                 database.joinAsWriter();
                 jdbc.execute("""
-                        insert into event_receipts_outbox (receipt, target, consumer, due_at, check_at)
-                        select gen_random_uuid(), 'verbatim', 'verbatim@1', now() - interval '1 hour', now() - interval '1 hour'
+                        insert into event_receipts_outbox (receipt, consumer, due_at, check_at)
+                        select gen_random_uuid(), 'verbatim@1', now() - interval '1 hour', now() - interval '1 hour'
                         from generate_series(1, 4000);
                         update event_receipts_outbox set state = 'sending', check_at = null,
                             due_at = now() + case when random() < 0.5 then interval '-1 hour' else interval '20 seconds' end
-                        where target = 'verbatim' and state = 'pending';
-                        update event_receipts_outbox set state = 'confirmed', due_at = null where target = 'verbatim';
+                        where consumer = 'verbatim@1' and state = 'pending';
+                        update event_receipts_outbox set state = 'confirmed', due_at = null where consumer = 'verbatim@1';
                         analyze event_receipts_outbox""");
                 leaveBehind(message, "state = 'pending', retry = false, due_at = now()");
                 var lease =
                         new OutboxStore.Lease(UUID.randomUUID(), 1, List.of(new LeaseQuota(LeaseQuota.Queue.NEW, 1)));
                 long before = countIndexEntriesRead();
 
-                store.expireLeases(target, senders.byTarget().get(target).resultOfLostAttempt());
-                Instant end = Objects.requireNonNull(
-                        store.storeResultsAndLease(target, List.of(), lease).leaseEnd());
+                store.expireLeases(
+                        "verbatim@1", target, senders.byTarget().get(target).resultOfLostAttempt());
+                Instant end = Objects.requireNonNull(store.storeResultsAndLease("verbatim@1", target, List.of(), lease)
+                        .leaseEnd());
 
-                assertThat(store.findLeased(target, lease.id(), end, 1).loaded())
+                assertThat(store.findLeased("verbatim@1", lease.id(), end, 1).loaded())
                         .hasSize(1);
                 assertThat(countIndexEntriesRead() - before).isLessThan(100);
-            });
-        }
-
-        /** The index by state has a unique key for each message, so its dead entries fill many pages. */
-        @Test
-        @Tag("plan")
-        void periodicChecksSkipTheDeadEntriesOfTheIndexByState(
-                @ReceiverBean TransactionTemplate transactions, @ReceiverBean MessageDetector detector) {
-            var registry = new SimpleMeterRegistry();
-            var metrics = new BacklogMetrics(reports, registry);
-            String entriesRead = "select pg_stat_get_xact_tuples_returned('event_receipts_outbox_by_state'::regclass)";
-            transactions.executeWithoutResult(transaction -> {
-                transaction.setRollbackOnly();
-                jdbc.execute("""
-                        insert into event_receipts_outbox (receipt, target, consumer, changed_at)
-                        select gen_random_uuid(), 'busy', 'busy@1', now() - interval '1 minute' from generate_series(1, 4000);
-                        update event_receipts_outbox set state = 'confirmed' where target = 'busy';
-                        insert into event_receipts_outbox (receipt, target, consumer)
-                        select gen_random_uuid(), 'busy', 'busy@' || n % 2 from generate_series(1, 200) n;
-                        analyze event_receipts_outbox""");
-                long before = jdbc.queryForList(entriesRead, Long.class).get(0);
-
-                detector.detect();
-                metrics.refreshGauges();
-
-                assertThat(jdbc.queryForList(entriesRead, Long.class).get(0) - before)
-                        .isLessThan(100);
-                assertThat(registry.get("event_receipts.outbox.messages")
-                                .tags("consumer", "busy@1", "outcome", "pending")
-                                .gauge()
-                                .value())
-                        .isEqualTo(100);
             });
         }
 
@@ -231,10 +192,7 @@ class SendingIntegrationTests {
 
                 updates.cancelLease(List.of(leased));
 
-                assertThat(counts.findOverdue(
-                                "billing",
-                                List.of(leased.consumer()),
-                                Instant.now().minusSeconds(1800)))
+                assertThat(counts.findOverdue(leased.consumer(), Instant.now().minusSeconds(1800)))
                         .isEmpty();
             });
             awaitOutcome(message, "delivered");
@@ -251,32 +209,26 @@ class SendingIntegrationTests {
                 database.joinAsWriter();
                 UUID head = UUID.randomUUID();
                 jdbc.update("""
-                        insert into event_receipts_outbox (receipt, target, consumer, state, ordering_key, head_of)
-                        values (?, 'busy', 'busy', 'sending', ?, ?)""", head, head, head);
+                        insert into event_receipts_outbox (receipt, consumer, state, ordering_key, head_of)
+                        values (?, 'busy', 'sending', ?, ?)""", head, head, head);
                 jdbc.update("""
-                        insert into event_receipts_outbox (receipt, target, consumer, state, ordering_key, failed_at, changed_at)
-                        values (?, 'busy', 'busy', 'waiting', ?, current_timestamp - interval '1' hour,
+                        insert into event_receipts_outbox (receipt, consumer, state, ordering_key, failed_at, changed_at)
+                        values (?, 'busy', 'waiting', ?, current_timestamp - interval '1' hour,
                             current_timestamp - interval '2' hour)""", UUID.randomUUID(), head);
                 Instant before = Instant.now().minusSeconds(1800);
-                assertThat(counts.findOverdue("busy", List.of(), before)).isEmpty();
+                assertThat(counts.findOverdue("busy", before)).isEmpty();
 
                 leaveBehind(head.toString(), "state = 'confirmed', check_at = current_timestamp - interval '1' hour");
-                assertThat(counts.findOverdue("busy", List.of(), before)).hasSize(1);
+                assertThat(counts.findOverdue("busy", before)).hasSize(1);
                 leaveBehind(head.toString(), "head_of = null, check_at = null");
-                assertThat(counts.findOverdue("busy", List.of(), before)).hasSize(1);
+                assertThat(counts.findOverdue("busy", before)).hasSize(1);
             });
         }
 
         /** A lease is loaded without JPA, so a new field of the entities must be read there too. */
         @Test
         void leaseLoadsTheSameValuesAsJpaAndNoDataBeyondItsLimit(
-                @ReceiverBean OutboxStore store,
-                @ReceiverBean MessageRepository messages,
-                @ReceiverBean Sender.Source senders) {
-            Target target = senders.byTarget().keySet().stream()
-                    .filter(each -> each.name().equals("verbatim"))
-                    .findFirst()
-                    .orElseThrow();
+                @ReceiverBean OutboxStore store, @ReceiverBean MessageRepository messages) {
             List<String> ids =
                     List.of(deliverUntil("delivered", "verbatim", "200"), deliverUntil("delivered", "verbatim", "200"));
             UUID lease = UUID.randomUUID();
@@ -284,7 +236,7 @@ class SendingIntegrationTests {
                     state = 'sending', retry = false, lease = '%s', due_at = current_timestamp + interval '1' hour,
                     resends = 2, overtaken = true, order_mode = 'LATEST'""".formatted(lease)));
 
-            OutboxStore.Leased leased = store.findLeased(target, lease, Instant.EPOCH, 1);
+            OutboxStore.Leased leased = store.findLeased("verbatim@1", lease, Instant.EPOCH, 1);
             OutboxMessage expected =
                     messages.findWithDataById(UUID.fromString(ids.get(0))).orElseThrow();
             ids.forEach(id -> leaveBehind(id, "state = 'confirmed', lease = null, due_at = null"));
@@ -352,7 +304,7 @@ class SendingIntegrationTests {
         }
 
         /**
-         * {@link LeasePlannerTests} has the rules of the circuit breaker. Its state at the end is not asserted, because
+         * {@code LeasePlannerTests} has the rules of the circuit breaker. Its state at the end is not asserted, because
          * the retries of the five events that get 503 may open it again.
          */
         @ParameterizedTest
@@ -361,7 +313,7 @@ class SendingIntegrationTests {
             removeMessages(target);
             deliverMany(5, target, subject);
             await().atMost(PROMPTLY).until(() -> count(target, "result is not null") == 5);
-            assertThat(reports.find(target).circuitBreakerOpen()).isEqualTo(opensBreaker);
+            assertThat(reports.find(target + "@1").circuitBreakerOpen()).isEqualTo(opensBreaker);
             deliverMany(5, target, "200");
             await().atMost(PROMPTLY).until(() -> count(target, "state = 'confirmed'") == 5);
             removeMessages(target);
@@ -370,10 +322,9 @@ class SendingIntegrationTests {
         @ParameterizedTest
         @EnumSource
         void tableTakesEachStateAndNoOtherText(MessageState state) {
-            String insert =
-                    "insert into event_receipts_outbox (receipt, consumer, target, state) values (?, 'states@1', 'states', ?)";
+            String insert = "insert into event_receipts_outbox (receipt, consumer, state) values (?, 'states@1', ?)";
             jdbc.update(insert, UUID.randomUUID(), state.toString());
-            jdbc.update("delete from event_receipts_outbox where target = 'states'");
+            jdbc.update("delete from event_receipts_outbox where consumer = 'states@1'");
 
             assertThatThrownBy(() -> jdbc.update(insert, UUID.randomUUID(), state.name()))
                     .isInstanceOf(DataIntegrityViolationException.class);
@@ -386,12 +337,12 @@ class SendingIntegrationTests {
             await().until(() -> HELD.containsKey(held));
             removeMessages("serial");
             deliverMany(8, "serial", "200");
-            jdbc.update("update event_receipts_outbox set attempts = 1, retry = true where target = 'serial'");
+            jdbc.update("update event_receipts_outbox set attempts = 1, retry = true where consumer = 'serial@1'");
             deliverMany(8, "serial", "200");
             release(held);
             await().until(() -> count("serial", "state = 'confirmed'") == 16);
             assertThat(jdbc.queryForList(
-                            "select attempts from event_receipts_outbox where target = 'serial' order by changed_at limit 8",
+                            "select attempts from event_receipts_outbox where consumer = 'serial@1' order by changed_at limit 8",
                             Integer.class))
                     .containsExactlyInAnyOrder(1, 1, 1, 1, 1, 1, 2, 2);
         }

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -39,8 +38,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 class UnknownBacklogIntegrationTests {
 
     private static final UUID KEY = new UUID(0, 2);
-    private static final StateRange LARGE = new StateRange(false, MessageState.PENDING, "billing", "billing@1");
-    private static final StateRange SMALL = new StateRange(false, MessageState.PENDING, "billing", "small@1");
     private static final int ONE_COUNT = CappedCount.LIMIT + 10_000;
 
     private static RunningReceiver running;
@@ -53,15 +50,15 @@ class UnknownBacklogIntegrationTests {
         contracts.write("billing", "{ id: billing@1, types: [billing], deliver-to: billing }");
         contracts.write("stock", "{ id: stock@1, types: [stock], deliver-to: stock }");
         running = RunningReceiver.start(url, "--event-receipts.contracts=" + contracts.path());
-        List.of("Metrics", "IncidentWatcher", "MessageRouter").forEach(running::cancelTasksOf);
+        List.of("Metrics", "IncidentWatcher").forEach(running::cancelTasksOf);
         jdbc = running.bean(JdbcClient.class);
         PostgresServer.execute(url, """
                 alter table event_receipts_outbox set (autovacuum_enabled = false);
                 insert into event_receipts_sequencer values ('stock@1');
-                insert into event_receipts_outbox (receipt, target, consumer, state, outcome, due_at, changed_at, ordering_key, order_mode, version)
-                select md5(n::text)::uuid, name, name || '@1', 'confirmed', 'CONFIRMED', null, now() - interval '1 day' - n * interval '1 s',
+                insert into event_receipts_outbox (receipt, consumer, state, outcome, due_at, changed_at, ordering_key, order_mode, version)
+                select md5(n::text)::uuid, name || '@1', 'confirmed', 'CONFIRMED', null, now() - interval '1 day' - n * interval '1 s',
                     case name when 'stock' then lpad(to_hex(n % 1000), 32, '0')::uuid end, case name when 'stock' then 'STRICT' end, -n
-                from generate_series(1, 360000) n, lateral (select case n % 17 when 0 then 'stock' when 1 then 'billing' else 'mail' end as name) target""");
+                from generate_series(1, 360000) n, lateral (select case n % 17 when 0 then 'stock' when 1 then 'billing' else 'mail' end as name) consumer""");
         PostgresServer.execute(url, "vacuum analyze event_receipts_outbox");
         PostgresServer.execute(url, new ClassPathResource("fill-unknown-backlog.sql").getContentAsString(UTF_8));
     }
@@ -85,65 +82,55 @@ class UnknownBacklogIntegrationTests {
 
     private static Stream<DynamicTest> queries() {
         var queries = running.bean(MessageQueries.class);
-        var routes = running.bean(MessageRouter.class);
         var results = running.bean(ConsumerResultQueries.class);
         Instant now = Instant.now();
         return Stream.of(
-                query("findRoutes", 2_000, () -> routes.findRoutes(MessageState.UNFINISHED)),
+                query("findRanges", 2_000, () -> queries.findRanges(MessageState.UNFINISHED)),
                 query(
                         "poll",
                         2_000,
-                        () -> assertThat(running.bean(Poller.class).poll(List.of("billing", "stock")))
-                                .hasSize(2)),
-                query("findGroups", 2_000, () -> queries.findGroups(MessageState.UNFINISHED)),
+                        () -> assertThat(running.bean(Poller.class).poll(List.of("billing@1", "stock@1")))
+                                .extracting(Poller.Range::consumer)
+                                .containsOnly("billing@1", "stock@1")),
+                query("findConsumers", 2_000, () -> queries.findConsumers(MessageState.UNFINISHED)),
                 query("countWaiting", 100, () -> queries.countWaiting(KEY)),
-                query("count of a large route", ONE_COUNT, () -> queries.count(LARGE)),
-                query("count of a small route", 100, () -> queries.count(SMALL)),
-                query("count of a target", ONE_COUNT, () -> queries.count("billing", MessageState.UNFINISHED)),
+                query("count of a large backlog", ONE_COUNT, () -> queries.count("billing@1", MessageState.ON_THE_WAY)),
+                query("count of a small backlog", 100, () -> queries.count("small@1", MessageState.ON_THE_WAY)),
+                query(
+                        "count of all unfinished states",
+                        ONE_COUNT,
+                        () -> queries.count("billing@1", MessageState.UNFINISHED)),
                 query("countWaitingSince of many", ONE_COUNT, () -> results.countWaitingSince("billing@1", now)),
                 query("countWaitingSince of few", 2_000, () -> results.countWaitingSince("small@1", now)),
-                query("findCausesWithoutTarget", ONE_COUNT + 40_500, routes::findCausesWithoutTarget),
                 query("countFailures", 35_000, queries::countFailures),
-                query("findLastFailures", 2_000, () -> queries.findLastFailures("billing")),
+                query("findLastFailures", 2_000, () -> queries.findLastFailures("billing@1")),
                 query("findLastSuccess", 100, () -> results.findLastSuccess("billing@1")),
-                query(
-                        "findFailuresAfter",
-                        5_000,
-                        () -> results.findFailuresAfter("stock@1", "stock", Instant.EPOCH, 5)),
-                query(
-                        "findOverdue without order",
-                        5_000,
-                        () -> queries.findOverdue("billing", List.of("billing@1"), now)),
-                query("findOverdue with order", 5_000, () -> queries.findOverdue("stock", List.of("stock@1"), now)),
-                query("findFirstDue", 2_000, () -> queries.findFirstDue("billing", List.of("billing@1"))));
+                query("findFailuresAfter", 5_000, () -> results.findFailuresAfter("stock@1", Instant.EPOCH, 5)),
+                query("findOverdue without order", 5_000, () -> queries.findOverdue("billing@1", now)),
+                query("findOverdue with order", 5_000, () -> queries.findOverdue("stock@1", now)),
+                query("findFirstDue", 2_000, () -> queries.findFirstDue("billing@1")));
     }
 
     private static Stream<DynamicTest> updates() {
         var updates = running.bean(MessageUpdater.class);
         var sequencer = running.bean(Sequencer.class);
-        Map<String, Instant> bounds = Map.of("billing@1", Instant.EPOCH);
         return Stream.of(
                 update("requestCheck", 100, () -> updates.requestCheck(KEY)),
                 update(
                         "lease",
                         100,
                         () -> assertThat(updates.lease(
-                                        UUID.randomUUID(), Duration.ZERO, "billing", bounds, Queue.NEW, 16))
+                                        UUID.randomUUID(), new StubTarget(), "billing@1", Instant.EPOCH, Queue.NEW, 16))
                                 .hasSize(16)),
-                update(
-                        "move",
-                        2_000,
-                        () -> assertThat(updates.move(LARGE, "other", 100)).isEqualTo(100)),
                 update(
                         "skipBackoff",
                         2_000,
-                        () -> assertThat(updates.skipBackoff("billing", "billing@1", Duration.ZERO, null, 100))
+                        () -> assertThat(updates.skipBackoff("billing@1", Duration.ZERO, null, 100))
                                 .isEqualTo(100)),
                 update(
                         "skipBackoff after a resume",
                         2_000,
-                        () -> assertThat(updates.skipBackoff(
-                                        "billing", "billing@1", Duration.ofSeconds(5), Instant.now(), 100))
+                        () -> assertThat(updates.skipBackoff("billing@1", Duration.ofSeconds(5), Instant.now(), 100))
                                 .isEqualTo(100)),
                 // A full batch makes the Sequencer also search for the latest checks and for due retries.
                 update(
