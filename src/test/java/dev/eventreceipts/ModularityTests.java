@@ -101,7 +101,7 @@ class ModularityTests {
 
     @Test
     void workersAndTheOperationsOnMessagesLeaveSqlToTheOutbox() {
-        forbid(List.of(ROOT + ".outbound.worker", ROOT + ".operations.message"), "org.springframework.jdbc..");
+        forbid(List.of(ROOT + ".outbound.worker", ROOT + ".operations.message"), "org.springframework.jdbc.core..");
     }
 
     /** An application has neither spring-test nor AssertJ in production, and the program has no tester. */

@@ -11,8 +11,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Decides how many messages of a consumer its target gets, and from which queue. It uses no database, starts no thread, and is
- * thread-safe. A <em>slot</em> is the capacity for one concurrent attempt; see {@link SenderPool}.
+ * Decides how many messages of a consumer its target gets, and from which queue. It uses no database, starts no thread,
+ * and is thread-safe. A <em>slot</em> is the capacity for one concurrent attempt; see {@link SenderPool}.
  *
  * <p><b>New messages go first</b>, so that events that keep failing do not hold up the others. Retries go first in
  * every fourth lease, and at first take no more than half of the slots. Each confirmed retry allows one more, until one

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 
@@ -90,7 +89,11 @@ class RoutingIntegrationTests {
 
             replay(start);
 
-            assertThat(jdbc.queryForObject("select state from event_receipts_outbox where receipt = ?", String.class, UUID.fromString(message))).isEqualTo(state);
+            assertThat(jdbc.queryForObject(
+                            "select state from event_receipts_outbox where receipt = ?",
+                            String.class,
+                            UUID.fromString(message)))
+                    .isEqualTo(state);
             assertThat(receiver.get("/messages/" + message).at("/attempts")).isEqualTo("1");
             leaveBehind(message, "state = 'confirmed'");
         }

@@ -12,7 +12,8 @@ class PoolShareTests {
     @CsvSource({"1, 1, 1", "1, 5, 1", "3, 2, 1", "5, 2, 1", "10, 1, 4", "10, 20, 3", "11, 2, 4"})
     void handlerGetsLessThanHalfOfThePoolButAtLeastOneConnection(int poolSize, int handlers, int granted)
             throws InterruptedException {
-        assertThat(new PoolShare(poolSize, () -> handlers > 1).reserve("first", 100)).isEqualTo(granted);
+        assertThat(new PoolShare(poolSize, () -> handlers > 1).reserve("first", 100))
+                .isEqualTo(granted);
     }
 
     @Test

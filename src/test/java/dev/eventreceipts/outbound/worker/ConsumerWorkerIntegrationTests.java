@@ -40,7 +40,8 @@ class ConsumerWorkerIntegrationTests {
     /** An event that a target has got. */
     record Call(String target, String consumer, String id) {}
 
-    private static final String IN_LONG_BACKOFF = "failed_at = now() - interval '5 minutes', due_at = now() + interval '1 hour'";
+    private static final String IN_LONG_BACKOFF =
+            "failed_at = now() - interval '5 minutes', due_at = now() + interval '1 hour'";
 
     private static final List<Call> CALLS = new CopyOnWriteArrayList<>();
     private static final Map<String, CompletableFuture<Void>> RELEASES = new ConcurrentHashMap<>();
@@ -61,10 +62,14 @@ class ConsumerWorkerIntegrationTests {
         client = old.client();
     }
 
-    /** The instance has the targets {@code <release>-billing}, which is idempotent, {@code <release>-mail} and {@code <release>-handler}. */
+    /**
+     * The instance has the targets {@code <release>-billing}, which is idempotent, {@code <release>-mail} and
+     * {@code <release>-handler}.
+     */
     private static RunningReceiver start(String database, String release) {
         String handlerName = release + "-handler";
-        EventHandler handler = (receipt, event) -> receive(handlerName, receipt.consumer(), event.getId(), event.getSubject());
+        EventHandler handler =
+                (receipt, event) -> receive(handlerName, receipt.consumer(), event.getId(), event.getSubject());
         List<String> settings = new ArrayList<>(List.of(
                 "--event-receipts.contracts=" + CONTRACTS.path(), "--event-receipts.keep-undeclared-consumers=1s"));
         for (String name : List.of("billing", "mail")) {
@@ -92,7 +97,8 @@ class ConsumerWorkerIntegrationTests {
         String target = exchange.getRequestURI().getPath().substring(1);
         String subject = headers.getFirst("ce-subject");
         receive(target, headers.getFirst("ce-type"), headers.getFirst("ce-id"), subject);
-        WebServer.answer(target.startsWith("old") && subject.endsWith("down") ? 503 : 204).handle(exchange);
+        WebServer.answer(target.startsWith("old") && subject.endsWith("down") ? 503 : 204)
+                .handle(exchange);
     }
 
     private static void receive(String target, String consumer, String id, String subject) {
@@ -107,7 +113,8 @@ class ConsumerWorkerIntegrationTests {
         String order = "order: { key: subject, mode: strict }";
         declare("moving", "old-billing", order);
         List<String> ids = IntStream.range(0, 20).mapToObj(i -> "moving-" + i).toList();
-        List<String> messages = ids.stream().map(id -> send("moving", id, "down")).toList();
+        List<String> messages =
+                ids.stream().map(id -> send("moving", id, "down")).toList();
         await().until(() -> update(IN_LONG_BACKOFF, "moving", "state = 'pending' and retry") == 1);
 
         declare("moving", "new-mail", order);
@@ -121,7 +128,10 @@ class ConsumerWorkerIntegrationTests {
     void retriesThatFailedAtATargetOfStoppedInstancesAreDueAtTheNewOne() {
         declare("stranded", "gone", "");
         String message = send("stranded", "stranded-1", "any");
-        update("retry = true, attempts = 9, failures = 9, result = 'status 503', " + IN_LONG_BACKOFF, "stranded", "true");
+        update(
+                "retry = true, attempts = 9, failures = 9, result = 'status 503', " + IN_LONG_BACKOFF,
+                "stranded",
+                "true");
         await().untilAsserted(() -> assertThat(client.get("/incidents").text())
                 .contains("no running instance has gone for the consumer stranded"));
 
@@ -205,13 +215,17 @@ class ConsumerWorkerIntegrationTests {
     void slowConsumerDoesNotStarveAnotherOfTheSameHandler() {
         declare("slow", "old-handler", "");
         declare("quick", "old-handler", "");
-        List<String> slow = IntStream.range(0, 6).mapToObj(i -> send("slow", "slow-" + i, "held")).toList();
+        List<String> slow = IntStream.range(0, 6)
+                .mapToObj(i -> send("slow", "slow-" + i, "held"))
+                .toList();
         old.runTasksOf("WorkerManager");
         await().until(() -> findIds("old-handler", "slow").size() >= 2);
 
         awaitOutcome(send("quick", "quick-1", "any"), "delivered");
 
-        assertThat(findIds("old-handler", "slow")).as("two of the three connections for handlers").hasSize(2);
+        assertThat(findIds("old-handler", "slow"))
+                .as("two of the three connections for handlers")
+                .hasSize(2);
         releaseOf("slow").complete(null);
         slow.forEach(message -> awaitOutcome(message, "delivered"));
     }
@@ -225,11 +239,13 @@ class ConsumerWorkerIntegrationTests {
         CONTRACTS.delete("removed");
         reload();
 
-        await().atMost(BEFORE_LEASE_EXPIRES).untilAsserted(() -> assertThat(findThreads("outbox-removed")).isEmpty());
+        await().atMost(BEFORE_LEASE_EXPIRES)
+                .untilAsserted(() -> assertThat(findThreads("outbox-removed")).isEmpty());
     }
 
     private static void declare(String consumer, String target, String furtherKeys) {
-        CONTRACTS.write(consumer, "id: %1$s\ntypes: [%1$s]\ndeliver-to: %2$s\n%3$s".formatted(consumer, target, furtherKeys));
+        CONTRACTS.write(
+                consumer, "id: %1$s\ntypes: [%1$s]\ndeliver-to: %2$s\n%3$s".formatted(consumer, target, furtherKeys));
         reload();
     }
 
@@ -240,13 +256,16 @@ class ConsumerWorkerIntegrationTests {
 
     /** Returns the id of the event's message. */
     private static String send(String consumer, String id, String subject) {
-        Map<String, String> headers = EventBuilder.order().id(id).type(consumer).subject(subject).headers();
+        Map<String, String> headers =
+                EventBuilder.order().id(id).type(consumer).subject(subject).headers();
         return client.post("/events", headers, "{}").at("/receipts/0/id");
     }
 
     private static void awaitOutcome(String message, String outcome) {
         await().atMost(BEFORE_LEASE_EXPIRES)
-                .untilAsserted(() -> assertThat(client.get("/messages/" + message).at("/outcome")).isEqualTo(outcome));
+                .untilAsserted(
+                        () -> assertThat(client.get("/messages/" + message).at("/outcome"))
+                                .isEqualTo(outcome));
     }
 
     private static int update(String assignments, String consumer, String condition) {
