@@ -76,7 +76,7 @@ class FootprintIntegrationTests {
             RevisionCoordinator.reloadIfChanged, event-receipts-(urgent-)?
             IncidentWatcher.watch,           event-receipts-
             ProducerActivity.run,            event-receipts-
-            Outbox.poll,                     event-receipts-
+            WorkerManager.poll,                     event-receipts-
             """)
     void taskRunsWhileOtherSchedulersAreBlocked(String task, String blockedThreads) throws InterruptedException {
         var release = new CompletableFuture<Void>();
