@@ -169,10 +169,18 @@ final class ProjectionBuilder {
         if (pointer.matches() && !field.type().includes(given)) {
             hint = ", but " + DataForm.describe(given);
         }
-        if (given.isNull() && part.binding() != null && part.binding().isComponent(field.name())) {
+        if (given.isNull() && couldBeNullable(field)) {
             hint += ". " + Binding.NULL_ADVICE;
         }
         reject(Reason.INVALID_DATA_FIELD, field, pointer, "must be " + expectation + hint);
+    }
+
+    /** Whether {@code @Nullable} would let a listener accept null. It would not for a value that orders the events. */
+    private boolean couldBeNullable(Field field) {
+        Ordering order = contract.order();
+        boolean isOrderedBy = order != null
+                && (field.name().equals(order.key()) || field.name().equals(order.by()));
+        return part.binding() != null && part.binding().isComponent(field.name()) && !isOrderedBy;
     }
 
     private void readDefault(Field field, JsonPointer pointer) {
