@@ -270,7 +270,7 @@ class LargeDatabaseIntegrationTests {
                     update event_receipts_outbox set %s where receipt in (select receipt from event_receipts_outbox
                         where consumer = 'mail@1' and state = 'pending' and due_at > now() limit ?)""";
             jdbc.sql(change.formatted("due_at = now()")).param(ofEach).update();
-            jdbc.sql(change.formatted("due_at = now(), state = 'sending', retry = false"))
+            jdbc.sql(change.formatted("due_at = now(), state = 'sending', retry = false, idempotent = true"))
                     .param(ofEach)
                     .update();
             beginCounting();
