@@ -156,9 +156,12 @@ class DailyQuestionsBrowserTests {
 
         browser.navigate().back();
         click(By.linkText("billing"));
-        awaitText("main", "Events of billing are failing", "Average delay", "100,000");
+        awaitText("main", "Events of billing are failing", "Average delay", "Who sends which version");
         inspect("consumer");
         awaitText("main", "status 422", "1 failed", "The account is closed");
+
+        click(By.linkText("invoice.*"));
+        awaitText("main", "invoice.paid", "85,715");
     }
 
     @Test
