@@ -278,7 +278,10 @@ def stop_during_a_database_outage_keeps_the_message():
     stop("postgres", signal.SIGQUIT)
     waiting = publish_changes("stop-in-outage", 1)
     await_value("messages that the application has not fetched", count_queued, 0)
-    stop("application")
+    processes["application"].send_signal(signal.SIGTERM)
+    await_value("consumers of the queue", lambda: channel.queue_declare(QUEUE, passive=True).method.consumer_count, 0)
+    # The container has stopped. The application may go on for a minute, trying to write its last statistics.
+    stop("application", signal.SIGKILL)
     expect("dead letters", count_queued(DEAD_LETTER_QUEUE), 0)
     await_value("messages that RabbitMQ has requeued", count_queued, 1)
 
