@@ -99,8 +99,9 @@ final class ContractEvaluator {
     private @Nullable Verdict testConditions(List<Condition> conditions, AcceptedVersion accepted, JsonNode data) {
         Verdict unreadable = null;
         for (Condition condition : conditions) {
-            Violation violation = findUnmetNeed(condition, accepted, data);
-            if (violation == null && fails(condition, accepted, data)) {
+            FieldReference read = condition.readsData() ? part.findField(condition.place()) : null;
+            Violation violation = findUnmetNeed(condition, read, accepted, data);
+            if (violation == null && fails(condition, read, accepted, data)) {
                 return accepted.contradicts(event.dataschema())
                         ? reject(accepted.dataschemaMismatch(contract.id()))
                         : filter(accepted, condition);
@@ -113,11 +114,11 @@ final class ContractEvaluator {
     }
 
     /** Checks that the data has a form in which the condition can look for its value; null if it has. */
-    private @Nullable Violation findUnmetNeed(Condition condition, AcceptedVersion accepted, JsonNode data) {
+    private @Nullable Violation findUnmetNeed(
+            Condition condition, @Nullable FieldReference read, AcceptedVersion accepted, JsonNode data) {
         if (!condition.readsData()) {
             return null;
         }
-        FieldReference read = part.findField(condition.place());
         JsonPointer pointer = read == null
                 ? JsonPointer.compile(condition.place())
                 : accepted.placeOf(read.field(), data).append(read.member());
@@ -130,11 +131,10 @@ final class ContractEvaluator {
     }
 
     /** Tests a condition. If it refers to a field that the consumer reads, it sees the same value as the consumer. */
-    private boolean fails(Condition condition, AcceptedVersion accepted, JsonNode data) {
+    private boolean fails(Condition condition, @Nullable FieldReference read, AcceptedVersion accepted, JsonNode data) {
         if (!condition.readsData()) {
             return !condition.holdsFor(event.attribute(condition.place()));
         }
-        FieldReference read = part.findField(condition.place());
         if (read == null) {
             return !condition.holdsFor(data.at(condition.place()));
         }

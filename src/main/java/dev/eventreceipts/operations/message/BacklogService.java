@@ -2,6 +2,7 @@ package dev.eventreceipts.operations.message;
 
 import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.outbox.Cause;
 import dev.eventreceipts.outbound.outbox.MessageQueries;
@@ -80,21 +81,24 @@ public class BacklogService {
         List<Cause> failures = counts.countFailures();
         Map<String, MissingTarget> missing = missingTargets.findAmong(consumers);
         Set<String> paused = pauses.findPaused();
+        Contracts active = contracts.freshIfAvailable();
         return consumers.stream()
-                .map(each -> describe(each, Cause.ofConsumer(each, failures), missing.get(each), paused.contains(each)))
+                .map(each -> describe(
+                        each, active, Cause.ofConsumer(each, failures), missing.get(each), paused.contains(each)))
                 .toList();
     }
 
-    private Backlog describe(String consumer, List<Cause> causes, @Nullable MissingTarget missing, boolean isPaused) {
+    private Backlog describe(
+            String consumer, Contracts active, List<Cause> causes, @Nullable MissingTarget missing, boolean isPaused) {
         OutcomeCounts unfinished = count(consumer, causes);
         boolean isAnyOnTheWay = unfinished.onTheWay().value() > 0;
         List<Backlog.Failure> failures =
                 causes.stream().limit(MAX_CAUSES).map(this::addExample).toList();
-        List<BlockedKey> blockedKeys = causes.isEmpty() ? List.of() : findBlockedKeys(consumer);
+        List<BlockedKey> blockedKeys = causes.isEmpty() ? List.of() : findBlockedKeys(consumer, active);
         Instant lastHour = clock.instant().minus(Duration.ofHours(1));
         return new Backlog(
                 consumer,
-                contracts.freshIfAvailable().findTarget(consumer).orElse(null),
+                active.findTarget(consumer).orElse(null),
                 workers.describeDestination(consumer),
                 unfinished,
                 failures,
@@ -125,8 +129,8 @@ public class BacklogService {
                         .orElse(null));
     }
 
-    private List<BlockedKey> findBlockedKeys(String consumer) {
-        boolean isStrict = contracts.freshIfAvailable().find(consumer).stream()
+    private List<BlockedKey> findBlockedKeys(String consumer, Contracts active) {
+        boolean isStrict = active.find(consumer).stream()
                 .map(ConsumerContract::order)
                 .anyMatch(order -> order != null && order.mode() == EventOrder.STRICT);
         if (!isStrict) {
@@ -136,7 +140,7 @@ public class BacklogService {
         return messages.findBlocking(consumer).stream()
                 .map(head -> new BlockedKey(
                         messages.findWithDataById(head.id())
-                                .flatMap(loaded -> loaded.findKey(contracts.freshIfAvailable()))
+                                .flatMap(loaded -> loaded.findKey(active))
                                 .orElse(""),
                         head.view(),
                         counts.countWaiting(Objects.requireNonNull(head.headOf()))))

@@ -116,7 +116,16 @@ class SendingIntegrationTests {
                 @ReceiverBean Sender.Source senders) {
             Poller poller = new Poller(jdbc, clock); // The scheduled one would move the bounds during the test.
             var store = new OutboxStore(
-                    database, jdbc, messages, updates, contracts, sequencer, poller, new SimpleMeterRegistry(), pauses);
+                    database,
+                    jdbc,
+                    messages,
+                    updates,
+                    contracts,
+                    sequencer,
+                    poller,
+                    new SimpleMeterRegistry(),
+                    pauses,
+                    clock);
             Target target = senders.byTarget().keySet().stream()
                     .filter(each -> each.name().equals("verbatim"))
                     .findFirst()
