@@ -29,23 +29,23 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
     }
 
     /**
-     * The label and the CSS class with which the {@link Measure} of the same name is drawn. Layers share a class only
-     * if they have the same meaning.
+     * The label and the CSS class with which a {@link Measure} is drawn. Layers share a class only if they have the
+     * same meaning.
      */
     enum Layer {
-        ACCEPTED("accepted", "accepted"),
-        DUPLICATE("duplicates", "duplicates"),
-        UNHANDLED("unhandled", "unhandled"),
-        REJECTED("rejected", "rejections"),
-        UNAUTHORIZED("unauthorized", "unauthorized"),
-        UNAVAILABLE("failed temporarily", "unavailable"),
-        ACCEPTED_BY_CONSUMER("accepted", "accepted"),
-        DELIVERED("delivered", "delivered"),
-        FILTERED("filtered", "filtered"),
-        REJECTED_BY_CONSUMER("rejected", "rejections"),
-        POSTPONED_ATTEMPT("postponed attempts", "postponed"),
-        FAILED_ATTEMPT("failed attempts", "failures"),
-        DELAY("delay", "delay");
+        ACCEPTED(Measure.ACCEPTED, "accepted", "accepted"),
+        DUPLICATE(Measure.DUPLICATE, "duplicates", "duplicates"),
+        UNHANDLED(Measure.UNHANDLED, "unhandled", "unhandled"),
+        REJECTED(Measure.REJECTED, "rejected", "rejections"),
+        UNAUTHORIZED(Measure.UNAUTHORIZED, "unauthorized", "unauthorized"),
+        UNAVAILABLE(Measure.UNAVAILABLE, "failed temporarily", "unavailable"),
+        ACCEPTED_BY_CONSUMER(Measure.ACCEPTED_BY_CONSUMER, "accepted", "accepted"),
+        DELIVERED(Measure.DELIVERED, "delivered", "delivered"),
+        FILTERED(Measure.FILTERED, "filtered", "filtered"),
+        REJECTED_BY_CONSUMER(Measure.REJECTED_BY_CONSUMER, "rejected", "rejections"),
+        POSTPONED_ATTEMPT(Measure.POSTPONED_ATTEMPT, "postponed attempts", "postponed"),
+        FAILED_ATTEMPT(Measure.FAILED_ATTEMPT, "failed attempts", "failures"),
+        DELAY(Measure.DELAY, "delay", "delay");
 
         static final List<Layer> OF_PRODUCER =
                 List.of(ACCEPTED, DUPLICATE, UNHANDLED, REJECTED, UNAUTHORIZED, UNAVAILABLE);
@@ -55,10 +55,12 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
         static final List<Layer> OF_CONSUMER_WITH_TARGET =
                 List.of(DELIVERED, FILTERED, REJECTED_BY_CONSUMER, POSTPONED_ATTEMPT, FAILED_ATTEMPT);
 
+        private final Measure measure;
         private final String label;
         private final String style;
 
-        Layer(String label, String style) {
+        Layer(Measure measure, String label, String style) {
+            this.measure = measure;
             this.label = label;
             this.style = style;
         }
@@ -73,7 +75,6 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
         }
 
         private long[] select(List<Sum> sums, Axis axis) {
-            Measure measure = Measure.valueOf(name());
             long[] values = new long[axis.size];
             sums.stream().filter(sum -> sum.measure() == measure).forEach(sum -> values[sum.part()] += sum.total());
             return values;

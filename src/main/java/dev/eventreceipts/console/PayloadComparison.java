@@ -6,7 +6,7 @@ import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Field;
-import dev.eventreceipts.core.ledger.ReceiptQueries;
+import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.traffic.Traffic;
@@ -31,10 +31,10 @@ class PayloadComparison {
 
     private final CloudEventReader reader;
     private final ReceiptRepository receipts;
-    private final ReceiptQueries queries;
+    private final LedgerQueries queries;
     private final Traffic traffic;
 
-    PayloadComparison(CloudEventReader reader, ReceiptRepository receipts, ReceiptQueries queries, Traffic traffic) {
+    PayloadComparison(CloudEventReader reader, ReceiptRepository receipts, LedgerQueries queries, Traffic traffic) {
         this.reader = reader;
         this.receipts = receipts;
         this.queries = queries;

@@ -9,8 +9,8 @@ import java.time.format.DateTimeFormatter;
  * while it is open. All texts go to the log and to chats, so they must contain no secret, no value of a payload, and
  * nothing that an unauthenticated sender has chosen.
  *
- * @param subject the name of the producer, consumer or topic. It becomes a metric tag, so it must not come from
- *     a request
+ * @param subject the name of the producer, consumer or topic. It becomes a metric tag, so it must not come from a
+ *     request
  * @param cause distinguishes several incidents of one kind and subject; otherwise empty
  * @param title what is wrong, as a short sentence without its full stop
  * @param detail complete sentences that say what to do; may be empty

@@ -13,9 +13,16 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Records the deliveries that waited at the same moment, in three steps: it inserts the receipts, compares the
- * duplicates, and stores the rejections. On PostgreSQL, each step commits by itself, unless the caller has begun a
- * transaction.
+ * Records the deliveries that waited at the same moment, in three steps:
+ *
+ * <ol>
+ *   <li>Insert the receipts. {@link ReceiptTable#insertWithEventsAndMessages} has the SQL, which skips those that
+ *       exist.
+ *   <li>Compare the duplicates. {@link ResultResolver#decide} gives each event its result.
+ *   <li>Store the rejections.
+ * </ol>
+ *
+ * <p>On PostgreSQL, each step commits by itself, unless the caller has begun a transaction.
  *
  * <p>Receipts are always written before rejections, and rows in the order of their ids. Groups can therefore wait for
  * one another, but never deadlock.
@@ -43,11 +50,11 @@ final class GroupRecorder {
         this.inserter = new ReceiptInserter(writer, now, receipts, traffic);
     }
 
-    /** Records what producers have sent, and returns the outcome of each candidate, in the same order. */
+    /** Records what producers have sent, and returns the result of each candidate, in the same order. */
     List<RecordingResult> recordDeliveries(List<? extends Candidate> group) {
         KnownReceipts known = insertReceipts(group);
-        List<RecordingResult> outcomes = compareDuplicates(group, known);
-        return storeRejections(group, outcomes);
+        List<RecordingResult> results = compareDuplicates(group, known);
+        return storeRejections(group, results);
     }
 
     /**
@@ -111,40 +118,40 @@ final class GroupRecorder {
     /** Tells first deliveries, duplicates and rejections apart, and counts each duplicate in its receipt. */
     private List<RecordingResult> compareDuplicates(List<? extends Candidate> group, KnownReceipts known) {
         ResultResolver resolver = ResultResolver.forDeliveries(known, inserter::findFirstDelivery, now);
-        List<RecordingResult> outcomes = group.stream().map(resolver::decide).toList();
+        List<RecordingResult> results = group.stream().map(resolver::decide).toList();
         receipts.countDuplicates(writer, resolver.duplicates(), now);
-        return outcomes;
-    }
-
-    /** Stores the rejected inputs. Returns the same outcomes, with the id of each rejection. */
-    private List<RecordingResult> storeRejections(List<? extends Candidate> group, List<RecordingResult> outcomes) {
-        List<List<NewRejection>> byCandidate = new ArrayList<>();
-        for (int i = 0; i < group.size(); i++) {
-            byCandidate.add(toRejections(group.get(i), outcomes.get(i), inserter.timeOf(group.get(i))));
-        }
-        List<NewRejection> all = byCandidate.stream().flatMap(List::stream).toList();
-        rejections.store(writer, all, now);
-        List<RecordingResult> results = new ArrayList<>();
-        for (int i = 0; i < group.size(); i++) {
-            RecordingResult outcome = outcomes.get(i);
-            List<RejectionDetails> details =
-                    byCandidate.get(i).stream().map(NewRejection::asStored).toList();
-            results.add(outcome.erased() ? outcome : new RecordingResult(outcome.event(), outcome.receipts(), details));
-        }
         return results;
     }
 
-    private List<NewRejection> toRejections(Candidate candidate, RecordingResult outcome, Instant seenAt) {
-        if (outcome.erased()) {
+    /** Stores the rejected inputs. Returns the same results, with the id of each rejection. */
+    private List<RecordingResult> storeRejections(List<? extends Candidate> group, List<RecordingResult> results) {
+        List<List<NewRejection>> byCandidate = new ArrayList<>();
+        for (int i = 0; i < group.size(); i++) {
+            byCandidate.add(toRejections(group.get(i), results.get(i), inserter.timeOf(group.get(i))));
+        }
+        List<NewRejection> all = byCandidate.stream().flatMap(List::stream).toList();
+        rejections.store(writer, all, now);
+        List<RecordingResult> withIds = new ArrayList<>();
+        for (int i = 0; i < group.size(); i++) {
+            RecordingResult result = results.get(i);
+            List<RejectionDetails> details =
+                    byCandidate.get(i).stream().map(NewRejection::asStored).toList();
+            withIds.add(result.erased() ? result : new RecordingResult(result.event(), result.receipts(), details));
+        }
+        return withIds;
+    }
+
+    private List<NewRejection> toRejections(Candidate candidate, RecordingResult result, Instant seenAt) {
+        if (result.erased()) {
             return List.of();
         }
-        return outcome.rejections().stream()
+        return result.rejections().stream()
                 .map(details -> candidate.toRejection(details, seenAt))
                 .toList();
     }
 
     /** Counts the new receipts as traffic. Call it after the commit. */
-    void countReceipts(List<RecordingResult> outcomes) {
-        inserter.countTraffic(outcomes);
+    void countReceipts(List<RecordingResult> results) {
+        inserter.countTraffic(results);
     }
 }

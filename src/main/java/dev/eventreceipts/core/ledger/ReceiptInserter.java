@@ -21,8 +21,8 @@ import org.springframework.dao.ConcurrencyFailureException;
 /**
  * Inserts the new receipts of one group of deliveries or of one replay, and remembers which event has inserted each.
  *
- * <p>If recording a group fails, its inserts may have been committed. {@link GroupWriter} therefore records the events
- * again with the same inserter, so that each keeps its time and still counts as the first delivery.
+ * <p>If recording a group fails, its inserts may have been committed. {@link ReceiptRecorderImpl} therefore records the
+ * events again with the same inserter, so that each keeps its time and still counts as the first delivery.
  */
 final class ReceiptInserter {
 
@@ -57,7 +57,7 @@ final class ReceiptInserter {
         UUID id = candidate instanceof Candidate.Valid valid
                 ? valid.contentId()
                 : ((Candidate.Invalid) candidate).rejectionId();
-        return times.computeIfAbsent(id, first -> now.plus(Ledger.EVENT_SPACING.multipliedBy(times.size())));
+        return times.computeIfAbsent(id, first -> now.plus(RecordedEvent.SPACING.multipliedBy(times.size())));
     }
 
     /**
@@ -146,11 +146,11 @@ final class ReceiptInserter {
         return receipt == null ? null : receipt.event();
     }
 
-    /** Counts the new receipts among these outcomes as traffic. Call it after the commit. */
-    void countTraffic(List<RecordingResult> outcomes) {
+    /** Counts the new receipts among these results as traffic. Call it after the commit. */
+    void countTraffic(List<RecordingResult> results) {
         Map<UUID, RegisteredKind> kinds = new HashMap<>();
-        outcomes.stream()
-                .flatMap(outcome -> outcome.receipts().stream())
+        results.stream()
+                .flatMap(result -> result.receipts().stream())
                 .filter(entry -> !entry.duplicate())
                 .map(entry -> entry.receipt().id())
                 .forEach(id ->

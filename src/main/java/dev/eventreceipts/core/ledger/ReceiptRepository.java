@@ -1,15 +1,41 @@
 package dev.eventreceipts.core.ledger;
 
+import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.web.Position;
 import dev.eventreceipts.support.web.Search;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.springframework.data.jpa.repository.EntityGraph;
 import org.springframework.data.jpa.repository.JpaSpecificationExecutor;
 import org.springframework.data.repository.Repository;
 
-/** The JPA repository of receipts. It only reads; {@link Ledger} writes them. */
-public interface ReceiptRepository extends Repository<StoredReceipt, UUID>, JpaSpecificationExecutor<StoredReceipt> {
+/**
+ * The JPA repository of receipts. It records one receipt for each event and consumer, and answers operators' queries.
+ */
+public interface ReceiptRepository
+        extends Repository<StoredReceipt, UUID>, JpaSpecificationExecutor<StoredReceipt>, ReceiptRecorder {
+
+    /** How long a delivery may wait for its commit. Only a verified webhook waits longer. */
+    Duration TIMEOUT = Duration.ofSeconds(4);
+
+    /**
+     * Records a receipt for each consumer that accepts an event, and stores each rejected input with its reason.
+     *
+     * <p>A receipt's primary key is a hash of the source, the event's id and the consumer, so only one delivery can
+     * insert it, on any number of instances. That delivery is {@code effect-recorded}. A repeat gets the same receipt
+     * as {@code duplicate-or-replay-suppressed}, and has no second effect.
+     *
+     * <p>This method returns after the commit. {@link ReceiptRecorderImpl} writes concurrent deliveries together in
+     * plain SQL, so it neither begins nor joins a JPA transaction.
+     *
+     * @param candidates the valid events with their consumers' verdicts, and the invalid deliveries
+     * @return the result of each candidate, in the same order
+     * @throws DatabaseUnavailableException if nothing is known to be committed within the timeout
+     */
+    @Override
+    List<RecordingResult> record(List<? extends Candidate> candidates, Duration timeout);
 
     /** A receipt with its event and that event's data. */
     @EntityGraph(attributePaths = {"event", "event.content"})

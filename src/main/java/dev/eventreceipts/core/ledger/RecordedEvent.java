@@ -20,6 +20,7 @@ import jakarta.persistence.Table;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +40,12 @@ import tools.jackson.databind.node.MissingNode;
 @Immutable
 @Table(name = "event_receipts_event")
 public class RecordedEvent implements Sized {
+
+    /**
+     * The interval between the timestamps of events that arrive together. It leaves one microsecond free between two
+     * events, so that a replay can date a rejection just before its event.
+     */
+    public static final Duration SPACING = Duration.ofNanos(2_000);
 
     private static final ObjectReader EXTENSIONS =
             StrictJson.mapper(StreamReadConstraints.defaults()).readerForMapOf(Object.class);

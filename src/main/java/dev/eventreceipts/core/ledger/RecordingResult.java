@@ -44,7 +44,7 @@ public record RecordingResult(
         this(event, receipts, rejections, false);
     }
 
-    /** The outcome of an invalid event whose input is not stored. */
+    /** The result of an invalid event whose input is not stored. */
     public RecordingResult(ReadResult.Invalid invalid) {
         this(
                 invalid.event(),
@@ -52,7 +52,7 @@ public record RecordingResult(
                 List.of(new RejectionDetails(DeliveryState.REJECTED, null, invalid.violations())));
     }
 
-    /** The outcome of a valid event that was erased before: a duplicate of the receipts that remain. */
+    /** The result of a valid event that was erased before: a duplicate of the receipts that remain. */
     static RecordingResult ofErasedEvent(EventSummary event, List<Entry> receipts) {
         return new RecordingResult(event, receipts, List.of(), true);
     }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 
-/** Records the missing receipts of stored events, or predicts what that would do. See {@link Ledger#replay}. */
+/** Records the missing receipts of stored events, or predicts what that would do. See {@link LedgerReplay#replay}. */
 final class ReplayRecorder {
 
     private final SqlWriter writer;
@@ -65,8 +65,8 @@ final class ReplayRecorder {
     }
 
     /** Counts the new receipts as traffic. Call it after the commit. */
-    void countReceipts(List<RecordingResult> outcomes) {
-        inserter.countTraffic(outcomes);
+    void countReceipts(List<RecordingResult> results) {
+        inserter.countTraffic(results);
     }
 
     private KnownReceipts findExisting(List<Candidate.Valid> events) {

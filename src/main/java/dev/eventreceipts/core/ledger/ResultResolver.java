@@ -18,9 +18,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the outcome of each candidate of a group after the new receipts have been inserted: first delivery,
- * duplicate, identity conflict (a known id with different content) or rejection. It needs no database.
- * {@link KnownReceipts} has compared the contents.
+ * Decides the result of each candidate of a group after the new receipts have been inserted: first delivery, duplicate,
+ * identity conflict (a known id with different content) or rejection. It needs no database. {@link KnownReceipts} has
+ * compared the contents.
  *
  * <p>Candidates are decided in order. If a group has several deliveries of one event, the first is recorded, and the
  * others are its duplicates or conflict with it.

@@ -7,25 +7,25 @@
  * <ol>
  *   <li>A request thread has validated the delivery and asked the contracts. It passes the result, a
  *       {@link dev.eventreceipts.core.ledger.Candidate} for each event, to
- *       {@link dev.eventreceipts.core.ledger.Ledger#record} and waits.
- *   <li>{@code GroupCommit} hands all deliveries that wait at that moment to one writer thread, as a group.
- *       {@code GroupRecorder.recordDeliveries} performs the next three steps.
+ *       {@link dev.eventreceipts.core.ledger.ReceiptRepository#record} and waits.
+ *   <li>The repository's fragment, {@code ReceiptRecorderImpl}, hands all deliveries that wait at that moment to one
+ *       writer thread, as a group. {@code GroupRecorder.recordDeliveries} performs the next three steps.
  *   <li><b>Insert the receipts,</b> one for each consumer that accepts an event. A receipt's id comes from source, id
  *       and consumer, so the primary key lets exactly one delivery win, on any number of instances.
  *       {@code ReceiptTable} inserts the receipt, the event and the outbox message together. On PostgreSQL it is one
  *       statement, and a group of first deliveries for one consumer needs no other. An event with a tombstone gets no
  *       receipt.
  *   <li><b>Compare the duplicates.</b> Where a receipt exists already, it is read. {@code ResultResolver} then gives
- *       each event its outcome: first delivery, duplicate, identity conflict, or rejected by a contract. Duplicates are
+ *       each event its result: first delivery, duplicate, identity conflict, or rejected by a contract. Duplicates are
  *       counted in their receipts.
  *   <li><b>Store the rejections.</b> Rejected inputs go to the {@link dev.eventreceipts.core.rejection.RejectionStore}.
  *   <li>Only now does each request get its {@link dev.eventreceipts.core.ledger.RecordingResult}. The
  *       {@link dev.eventreceipts.support.database.Dialect} has made sure that all commits are on disk.
  * </ol>
  *
- * <p>If a step fails, {@code GroupWriter} records each event of the group separately, so that one bad event never fails
- * the others. If the database fails or is too slow, the request is answered with 503, and the producer's retry finds
- * out whether the event was recorded.
+ * <p>If a step fails, {@code ReceiptRecorderImpl} records each event of the group separately, so that one bad event
+ * never fails the others. If the database fails or is too slow, the request is answered with 503, and the producer's
+ * retry finds out whether the event was recorded.
  *
  * <h2>Where a duplicate is decided</h2>
  *
@@ -36,14 +36,13 @@
  * <h2>Reading</h2>
  *
  * <p>The JPA repositories {@link dev.eventreceipts.core.ledger.ReceiptRepository} and
- * {@link dev.eventreceipts.core.ledger.EventRepository} answer queries. Their entities never write, because JPA cannot
- * report which rows an insert has won. {@link dev.eventreceipts.core.ledger.ReceiptQueries} has the SQL of searches
- * that must follow an index, and {@link dev.eventreceipts.core.ledger.ReceiptLookup} finds receipts for the
- * application.
+ * {@link dev.eventreceipts.core.ledger.EventRepository} answer queries. Their entities only read.
+ * {@link dev.eventreceipts.core.ledger.LedgerQueries} has the SQL of searches that must follow an index, and
+ * {@link dev.eventreceipts.core.ledger.ReceiptLookup} finds receipts for the application.
  *
  * <h2>Later changes</h2>
  *
- * <p>A replay records stored inputs through {@link dev.eventreceipts.core.ledger.Ledger#replay} and
+ * <p>A replay records stored inputs through {@link dev.eventreceipts.core.ledger.LedgerReplay#replay} and
  * {@code ReplayRecorder}. If a contract's {@code when} condition skipped an event and now lets it through, the replay
  * adds the values that the consumer reads to the existing receipt.
  * {@link dev.eventreceipts.core.ledger.LedgerRetention} removes what has expired, or what an erasure has found with

@@ -7,6 +7,7 @@ import dev.eventreceipts.core.producer.Producer;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.support.web.Links;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +25,13 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.ClassPathResource;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.HttpStatus;
+import org.springframework.http.MediaType;
+import org.springframework.http.ProblemDetail;
+import org.springframework.web.servlet.function.RouterFunction;
+import org.springframework.web.servlet.function.RouterFunctions;
+import org.springframework.web.servlet.function.ServerResponse;
 
 /** Configures the {@link CloudEventReader} for the configured producers. */
 @Configuration(proxyBeanMethods = false)
@@ -59,5 +67,23 @@ class DeliveryConfiguration {
                 .forEach(sources::add);
         return new Binder(sources, new PropertySourcesPlaceholdersResolver(environment))
                 .bindOrCreate("event-receipts", EventRules.class);
+    }
+
+    /**
+     * Answers {@code POST /} with 405 and the correct URLs. The status is not 404, because Dapr drops an event after a
+     * 404. This is a router function, because a {@code @PostMapping} would hide the redirect from {@code GET /} to the
+     * console.
+     */
+    @Bean
+    static RouterFunction<ServerResponse> explainPostToRoot() {
+        return RouterFunctions.route(
+                request -> ProducerAuthentication.isPostToRoot(request.servletRequest()), request -> {
+                    String detail = "Send CloudEvents to %s, and the webhooks of a provider to %s."
+                            .formatted(Links.to("/events"), Links.to("/webhooks/<producer>"));
+                    return ServerResponse.status(HttpStatus.METHOD_NOT_ALLOWED)
+                            .allow(HttpMethod.GET, HttpMethod.HEAD)
+                            .contentType(MediaType.APPLICATION_PROBLEM_JSON)
+                            .body(ProblemDetail.forStatusAndDetail(HttpStatus.METHOD_NOT_ALLOWED, detail));
+                });
     }
 }

@@ -50,17 +50,17 @@ class DeliveryMetrics {
         return Objects.toString(request.getAttribute(PRODUCER), NONE);
     }
 
-    void count(@Nullable String producer, RecordingResult outcome) {
-        if (outcome.receipts().isEmpty() && outcome.rejections().isEmpty()) { // A rejected event that was erased.
-            count(producer, NONE, outcome.state().text(), NONE);
+    void count(@Nullable String producer, RecordingResult result) {
+        if (result.receipts().isEmpty() && result.rejections().isEmpty()) { // A rejected event that was erased.
+            count(producer, NONE, result.state().text(), NONE);
         }
-        for (RecordingResult.Entry entry : outcome.receipts()) {
+        for (RecordingResult.Entry entry : result.receipts()) {
             DeliveryState state =
                     entry.duplicate() ? DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED : DeliveryState.EFFECT_RECORDED;
             boolean isFiltered = !entry.duplicate() && entry.receipt().filteredBy() != null;
             count(producer, entry.receipt().consumer(), state.text(), isFiltered ? "filtered" : NONE);
         }
-        for (RejectionDetails rejection : outcome.rejections()) {
+        for (RejectionDetails rejection : result.rejections()) {
             // The tag omits the attribute's or field's name, because a producer could create unlimited tag values.
             Reason reason = rejection.violations().get(0).reason();
             count(

@@ -89,9 +89,9 @@ class DeliveryMonitor {
     }
 
     /** Reports an event that is rejected, and not stored, because its producer may not use its source. */
-    void noteForeignSource(@Nullable String producer, RecordingResult outcome, Instant arrivedAt) {
-        metrics.count(producer, outcome);
-        String source = LogFormatUtils.formatValue(outcome.event().source(), 200, true);
+    void noteForeignSource(@Nullable String producer, RecordingResult result, Instant arrivedAt) {
+        metrics.count(producer, result);
+        String source = LogFormatUtils.formatValue(result.event().source(), 200, true);
         noteNotStored(
                 producer,
                 GapCause.FOREIGN_SOURCE,
@@ -142,13 +142,13 @@ class DeliveryMonitor {
             return spans.stream().map(DeliverySpan::candidate).toList();
         }
 
-        /** @param outcomes one for each candidate, in the same order */
-        void noteCommitted(List<RecordingResult> outcomes) {
+        /** @param results one for each candidate, in the same order */
+        void noteCommitted(List<RecordingResult> results) {
             for (int i = 0; i < spans.size(); i++) {
-                spans.get(i).setOutcome(outcomes.get(i));
+                spans.get(i).setResult(results.get(i));
             }
             for (int i = 0; i < spans.size(); i++) {
-                report(spans.get(i).candidate(), outcomes.get(i));
+                report(spans.get(i).candidate(), results.get(i));
             }
         }
 
@@ -164,12 +164,12 @@ class DeliveryMonitor {
         }
     }
 
-    private void report(Candidate candidate, RecordingResult outcome) {
+    private void report(Candidate candidate, RecordingResult result) {
         String producer = candidate.delivery().producer();
-        metrics.count(producer, outcome);
-        outcome.storedRejections(candidate).forEach(publisher::publishEvent);
-        traffic.add(measureOf(producer, outcome), producer, 1);
-        countTrafficOfConsumers(outcome);
+        metrics.count(producer, result);
+        result.storedRejections(candidate).forEach(publisher::publishEvent);
+        traffic.add(measureOf(producer, result), producer, 1);
+        countTrafficOfConsumers(result);
         if (candidate instanceof Candidate.Valid valid && valid.event().dataschema() != null) {
             valid.verdicts().stream()
                     .filter(Verdict.Accepted.class::isInstance)
@@ -198,22 +198,22 @@ class DeliveryMonitor {
      * Chooses the traffic counter of the producer to which an event is added. The event counts once, however many
      * consumers it has.
      */
-    private Measure measureOf(@Nullable String producer, RecordingResult outcome) {
-        List<RejectionDetails> rejections = outcome.rejections();
+    private Measure measureOf(@Nullable String producer, RecordingResult result) {
+        List<RejectionDetails> rejections = result.rejections();
         if (rejections.isEmpty()) {
-            return outcome.hasEffect() ? Measure.ACCEPTED : Measure.DUPLICATE;
+            return result.hasEffect() ? Measure.ACCEPTED : Measure.DUPLICATE;
         }
         RejectionDetails last = rejections.get(rejections.size() - 1);
-        return unhandledTypes.contains(last, outcome.event().type(), producer) ? Measure.UNHANDLED : Measure.REJECTED;
+        return unhandledTypes.contains(last, result.event().type(), producer) ? Measure.UNHANDLED : Measure.REJECTED;
     }
 
-    private void countTrafficOfConsumers(RecordingResult outcome) {
-        for (RejectionDetails rejection : outcome.rejections()) {
+    private void countTrafficOfConsumers(RecordingResult result) {
+        for (RejectionDetails rejection : result.rejections()) {
             if (rejection.consumer() != null) {
                 traffic.add(Measure.REJECTED_BY_CONSUMER, rejection.consumer(), 1);
             }
         }
-        for (RecordingResult.Entry entry : outcome.receipts()) {
+        for (RecordingResult.Entry entry : result.receipts()) {
             if (entry.duplicate()) {
                 continue;
             }

@@ -2,6 +2,7 @@ package dev.eventreceipts.inbound.delivery;
 
 import dev.eventreceipts.core.cloudevent.DeliveryState;
 import dev.eventreceipts.core.cloudevent.EventSummary;
+import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.ledger.ReceiptView;
 import dev.eventreceipts.core.ledger.RecordingResult;
@@ -96,22 +97,65 @@ public final class DeliveryResponseFactory {
     }
 
     /** The response to a delivery or a replay. */
-    public static Response respond(DeliveryService.Result result) {
-        List<RecordingResult> outcomes = result.outcomes();
-        return result.batch() ? batch(outcomes) : single(outcomes.get(0));
+    public static Response respond(DeliveryService.Result delivery) {
+        List<RecordingResult> results = delivery.results();
+        return delivery.batch() ? batch(results) : single(results.get(0));
+    }
+
+    private static Response single(RecordingResult result) {
+        String location = result.receipts().stream()
+                .filter(entry -> !entry.duplicate() && result.rejections().isEmpty())
+                .map(entry -> entry.receipt().href())
+                .findFirst()
+                .orElse(null);
+        return new Response(statusOf(result), location, body(result, null));
+    }
+
+    private static int statusOf(RecordingResult result) {
+        return switch (result.state()) {
+            case EFFECT_RECORDED -> 201;
+            case DUPLICATE_OR_REPLAY_SUPPRESSED -> 200;
+            case REJECTED, CONTRACT_UPDATE_REQUIRED ->
+                problemTypeOf(result.rejections().get(0).violations().get(0).reason())
+                        .status();
+        };
+    }
+
+    /** Returns the problem type that gives a reason its status and its title. */
+    private static ProblemType problemTypeOf(Reason reason) {
+        return switch (reason) {
+            case EVENT_TOO_LARGE -> ProblemType.EVENT_TOO_LARGE;
+            case UNSUPPORTED_CONTENT_TYPE -> ProblemType.UNSUPPORTED_CONTENT_TYPE;
+            case UNSUPPORTED_CONTENT_ENCODING -> ProblemType.UNSUPPORTED_CONTENT_ENCODING;
+            case MALFORMED_EVENT -> ProblemType.MALFORMED_EVENT;
+            case MISSING_ATTRIBUTE -> ProblemType.MISSING_ATTRIBUTE;
+            case UNSUPPORTED_CONTEXT_VERSION -> ProblemType.UNSUPPORTED_CONTEXT_VERSION;
+            case INVALID_ATTRIBUTE -> ProblemType.INVALID_ATTRIBUTE;
+            case INVALID_ATTRIBUTE_NAME -> ProblemType.INVALID_ATTRIBUTE_NAME;
+            case SOURCE_OUTSIDE_BOUNDARY -> ProblemType.SOURCE_OUTSIDE_BOUNDARY;
+            case SOURCE_NOT_ALLOWED -> ProblemType.SOURCE_NOT_ALLOWED;
+            case MISSING_SCHEMA_VERSION -> ProblemType.MISSING_SCHEMA_VERSION;
+            case TYPE_NOT_IN_CONTRACT -> ProblemType.TYPE_NOT_IN_CONTRACT;
+            case SCHEMA_VERSION_NOT_ACCEPTED -> ProblemType.SCHEMA_VERSION_NOT_ACCEPTED;
+            case DATASCHEMA_MISMATCH -> ProblemType.DATASCHEMA_MISMATCH;
+            case MISSING_DATA_FIELD -> ProblemType.MISSING_DATA_FIELD;
+            case INVALID_DATA_FIELD -> ProblemType.INVALID_DATA_FIELD;
+            case DATA_VIOLATES_SCHEMA -> ProblemType.DATA_VIOLATES_SCHEMA;
+            case MISSING_KEY -> ProblemType.MISSING_KEY;
+            case IDENTITY_CONFLICT -> ProblemType.IDENTITY_CONFLICT;
+        };
     }
 
     /**
      * Creates the response to a webhook, whose status is always 200. Several events are listed as items, as in a batch,
      * and {@code state} is the worst of their states.
      */
-    static Response respondToWebhook(List<RecordingResult> outcomes) {
-        if (outcomes.size() == 1) {
-            return acknowledge(outcomes.get(0));
+    static Response respondToWebhook(List<RecordingResult> results) {
+        if (results.size() == 1) {
+            return acknowledge(results.get(0));
         }
-        List<Object> items =
-                outcomes.stream().map(outcome -> body(outcome, null)).toList();
-        DeliveryState state = outcomes.stream()
+        List<Object> items = results.stream().map(result -> body(result, null)).toList();
+        DeliveryState state = results.stream()
                 .map(RecordingResult::state)
                 .max(Comparator.naturalOrder())
                 .orElse(DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED);
@@ -119,55 +163,40 @@ public final class DeliveryResponseFactory {
     }
 
     /** Answers 200 to a delivery whose rejections are stored. The items of a batch keep their own status. */
-    static Response acknowledge(DeliveryService.Result result) {
-        List<RecordingResult> outcomes = result.outcomes();
-        return result.batch()
-                ? new Response(200, null, new BatchResponse(batchItems(outcomes)))
-                : acknowledge(outcomes.get(0));
+    static Response acknowledge(DeliveryService.Result delivery) {
+        List<RecordingResult> results = delivery.results();
+        return delivery.batch()
+                ? new Response(200, null, new BatchResponse(batchItems(results)))
+                : acknowledge(results.get(0));
     }
 
-    private static Response acknowledge(RecordingResult outcome) {
-        Object body = body(outcome, null);
+    private static Response acknowledge(RecordingResult result) {
+        Object body = body(result, null);
         if (body instanceof ProblemDetail problem) {
             problem.setStatus(200);
         }
         return new Response(200, null, body);
     }
 
-    private static List<Object> batchItems(List<RecordingResult> outcomes) {
-        return outcomes.stream()
-                .map(outcome -> body(outcome, outcome.hasEffect() ? 201 : 200))
-                .toList();
-    }
-
-    private static Response single(RecordingResult outcome) {
-        Object body = body(outcome, null);
-        if (body instanceof ProblemDetail problem) {
-            return new Response(problem.getStatus(), null, problem);
-        }
-        for (RecordingResult.Entry entry : outcome.receipts()) {
-            if (!entry.duplicate()) {
-                return new Response(201, entry.receipt().href(), body);
-            }
-        }
-        return new Response(200, null, body);
+    private static List<Object> batchItems(List<RecordingResult> results) {
+        return results.stream().map(result -> body(result, statusOf(result))).toList();
     }
 
     /**
      * Creates the response to a batch. The status is 200 if every event is recorded, the events' common status if all
      * are rejected with the same one, and 207 otherwise.
      */
-    private static Response batch(List<RecordingResult> outcomes) {
-        List<Object> items = batchItems(outcomes);
+    private static Response batch(List<RecordingResult> results) {
+        List<Object> items = batchItems(results);
         Set<Integer> statuses = items.stream()
                 .map(item -> item instanceof ProblemDetail problem ? problem.getStatus() : 200)
                 .collect(Collectors.toSet());
         if (statuses.size() == 1 && !statuses.contains(200)) {
-            RecordingResult first = outcomes.get(0);
+            RecordingResult first = results.get(0);
             ProblemDetail problem = problem(first.rejections().get(0).violations());
             problem.setDetail("Every event of the batch is rejected; each item says why.");
             problem.setProperty("state", first.state());
-            problem.setProperty("effect", outcomes.stream().anyMatch(RecordingResult::hasEffect));
+            problem.setProperty("effect", results.stream().anyMatch(RecordingResult::hasEffect));
             problem.setProperty("items", items);
             return new Response(problem.getStatus(), null, problem);
         }
@@ -178,18 +207,17 @@ public final class DeliveryResponseFactory {
      * Creates the response body for one event: a {@link Recorded} with the given status or, if the event was rejected,
      * the problem detail of its first rejection.
      */
-    private static Object body(RecordingResult outcome, @Nullable Integer status) {
+    private static Object body(RecordingResult result, @Nullable Integer status) {
         List<ReceiptView> receipts = new ArrayList<>(1);
-        outcome.receipts().forEach(entry -> receipts.add(entry.receipt()));
-        if (outcome.rejections().isEmpty()) {
-            return new Recorded(
-                    status, outcome.state(), outcome.hasEffect(), outcome.event(), receipts, outcome.erased());
+        result.receipts().forEach(entry -> receipts.add(entry.receipt()));
+        if (result.rejections().isEmpty()) {
+            return new Recorded(status, result.state(), result.hasEffect(), result.event(), receipts, result.erased());
         }
-        RejectionDetails rejection = outcome.rejections().get(0);
+        RejectionDetails rejection = result.rejections().get(0);
         ProblemDetail problem = problem(rejection.violations());
         problem.setProperty("state", rejection.state());
-        problem.setProperty("effect", outcome.hasEffect());
-        problem.setProperty("event", outcome.event());
+        problem.setProperty("effect", result.hasEffect());
+        problem.setProperty("event", result.event());
         problem.setProperty("violations", rejection.violations());
         if (rejection.rejectionId() != null) {
             problem.setProperty("rejection", Links.to("/rejections/" + rejection.rejectionId()));
@@ -202,6 +230,6 @@ public final class DeliveryResponseFactory {
 
     private static ProblemDetail problem(List<Violation> violations) {
         Violation first = violations.get(0);
-        return ProblemType.valueOf(first.reason().name()).problem(first.detail(), first.code());
+        return problemTypeOf(first.reason()).problem(first.detail(), first.code());
     }
 }

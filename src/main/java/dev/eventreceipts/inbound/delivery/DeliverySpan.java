@@ -21,7 +21,7 @@ final class DeliverySpan {
     private final Candidate candidate;
 
     /** The ledger's result; null until the commit is confirmed. */
-    private @Nullable RecordingResult outcome;
+    private @Nullable RecordingResult result;
 
     /** Starts the span. */
     DeliverySpan(ObservationRegistry registry, Candidate untraced) {
@@ -46,20 +46,20 @@ final class DeliverySpan {
         return candidate;
     }
 
-    void setOutcome(RecordingResult outcome) {
-        this.outcome = outcome;
+    void setResult(RecordingResult result) {
+        this.result = result;
     }
 
     void end() {
-        if (outcome == null) {
+        if (result == null) {
             logResult("unavailable");
             span.end("unavailable", false);
             return;
         }
-        Result result = Result.ofSingleEvent(outcome);
-        String summary = result.summary();
+        Result delivery = Result.ofSingleEvent(result);
+        String summary = delivery.summary();
         logResult(summary);
-        span.end(summary, result.isAccepted());
+        span.end(summary, delivery.isAccepted());
     }
 
     private void logResult(String summary) {

@@ -5,7 +5,7 @@ import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.ledger.Candidate;
-import dev.eventreceipts.core.ledger.Ledger;
+import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.traffic.Measure;
 import dev.eventreceipts.core.traffic.TrafficCounter;
@@ -34,14 +34,14 @@ class OversizedWebhookRecorder {
 
     private static final Logger log = LoggerFactory.getLogger(OversizedWebhookRecorder.class);
 
-    private final Ledger ledger;
+    private final ReceiptRepository receipts;
     private final TrafficCounter traffic;
     private final Counter oversized;
     private final Map<String, Bucket> rates = new ConcurrentHashMap<>();
     private final Map<String, LogLimit> logLimits = new ConcurrentHashMap<>();
 
-    OversizedWebhookRecorder(Ledger ledger, TrafficCounter traffic, MeterRegistry registry) {
-        this.ledger = ledger;
+    OversizedWebhookRecorder(ReceiptRepository receipts, TrafficCounter traffic, MeterRegistry registry) {
+        this.receipts = receipts;
         this.traffic = traffic;
         this.oversized = Counter.builder("event_receipts.webhooks.oversized")
                 .description("Webhooks that were larger than event-receipts.max-event-size")
@@ -67,7 +67,7 @@ class OversizedWebhookRecorder {
         }
         EventSummary event = new EventSummary(provider.sourceOf(null), null, null, null);
         var rejection = new ReadResult.Invalid(List.of(CloudEventReader.TOO_LARGE), event);
-        ledger.record(List.of(new Candidate.Invalid(Delivery.tooLarge(name), rejection)), Ledger.TIMEOUT);
+        receipts.record(List.of(new Candidate.Invalid(Delivery.tooLarge(name), rejection)), ReceiptRepository.TIMEOUT);
         traffic.add(Measure.REJECTED, name, 1);
     }
 

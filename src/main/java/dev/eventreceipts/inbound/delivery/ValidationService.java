@@ -13,12 +13,22 @@ import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.Rejection;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import org.springframework.util.StringUtils;
 
 /**
- * Runs the checks that need no database: whether an event is valid (otherwise 400), and whether the consumers'
- * contracts accept it (otherwise 422). A rejection is returned, not thrown.
+ * Checks an event before it can have any effect. It needs no database, and returns a rejection instead of throwing it.
+ *
+ * <ol>
+ *   <li>{@link #checkEnvelopes} asks whether it is a valid CloudEvent. If not, the response is 400 with a reason such
+ *       as {@code missing-id}. The rules are in {@code EventValidator}.
+ *   <li>{@link #checkContracts} asks whether each consumer can read its type, schema version and fields. If not, the
+ *       response is 422 {@code contract-update-required}. The rules are in {@code ContractEvaluator}.
+ * </ol>
+ *
+ * <p>The ledger has the last word on a 422, because a duplicate of a recorded event stays a duplicate even if today's
+ * contract would reject it.
  */
 @Component
 public class ValidationService {
@@ -32,6 +42,34 @@ public class ValidationService {
     ValidationService(CloudEventReader reader, ProducerRegistry producers) {
         this.reader = reader;
         this.producers = producers;
+    }
+
+    /** Validates the attributes of a delivery's event, or of each event in its batch. */
+    Envelopes checkEnvelopes(Delivery delivery) {
+        ReadResult read = validate(delivery);
+        List<Delivery> parts = splitIfAcknowledged(delivery, read);
+        return parts.isEmpty()
+                ? new Envelopes(List.of(new Checked(delivery, read)), read.batch())
+                : checkEnvelopes(parts);
+    }
+
+    /** Validates several deliveries, each independently of the others. */
+    Envelopes checkEnvelopes(List<Delivery> deliveries) {
+        return new Envelopes(
+                deliveries.stream()
+                        .map(each -> new Checked(each, validate(each)))
+                        .toList(),
+                true);
+    }
+
+    /**
+     * Evaluates each valid event against the contracts that subscribe to its type, and returns a {@link Candidate} with
+     * their verdicts. An invalid delivery becomes one candidate without verdicts, so that it is stored too.
+     */
+    List<Candidate> checkContracts(Envelopes envelopes, Contracts snapshot) {
+        List<Candidate> candidates = new ArrayList<>();
+        envelopes.parts().forEach(part -> candidates.addAll(askConsumers(part.delivery(), part.read(), snapshot)));
+        return candidates;
     }
 
     /**
@@ -58,7 +96,7 @@ public class ValidationService {
      *
      * @return empty if the delivery is to be processed as a whole
      */
-    List<Delivery> splitIfAcknowledged(Delivery delivery, ReadResult read) {
+    private List<Delivery> splitIfAcknowledged(Delivery delivery, ReadResult read) {
         if (read instanceof ReadResult.Valid || !producers.acknowledgesRejected(delivery.producer())) {
             return List.of();
         }
@@ -75,11 +113,7 @@ public class ValidationService {
         return events.stream().map(event -> event.withTrace(delivery.trace())).toList();
     }
 
-    /**
-     * Evaluates each valid event against the contracts that subscribe to its type, and returns a {@link Candidate} with
-     * their verdicts for the ledger to record. An invalid delivery becomes a single candidate without verdicts.
-     */
-    List<? extends Candidate> askConsumers(Delivery delivery, ReadResult read, Contracts snapshot) {
+    private List<Candidate> askConsumers(Delivery delivery, ReadResult read, Contracts snapshot) {
         if (read instanceof ReadResult.Invalid invalid) {
             return List.of(new Candidate.Invalid(delivery, invalid));
         }
@@ -110,5 +144,33 @@ public class ValidationService {
                 Reason.SOURCE_NOT_ALLOWED,
                 "This producer may not send events of this source. See event-receipts.producers.<name>.sources.",
                 event);
+    }
+
+    /** A delivery with its valid events, or with the reasons why it is invalid. */
+    record Checked(Delivery delivery, ReadResult read) {}
+
+    /**
+     * The result of {@link #checkEnvelopes}.
+     *
+     * @param batch whether each event gets its own answer
+     */
+    record Envelopes(List<Checked> parts, boolean batch) {
+
+        /** Counts the events. An invalid delivery counts as one. */
+        int countEvents() {
+            return parts.stream()
+                    .mapToInt(part -> Math.max(1, part.read().events().size()))
+                    .sum();
+        }
+
+        /** Finds an event whose source the producer may not use; null if there is none. */
+        ReadResult.@Nullable Invalid findForeignSource() {
+            for (Checked part : parts) {
+                if (part.read() instanceof ReadResult.Invalid invalid && invalid.hasForeignSource()) {
+                    return invalid;
+                }
+            }
+            return null;
+        }
     }
 }

@@ -194,12 +194,12 @@ class WebhookController {
         bodies.checkNumberOfEvents(definition.splitter().countEvents(webhook));
 
         TraceContext trace = TraceContext.read(request::getHeader);
-        List<RecordingResult> outcomes = webhooks.receive(
+        List<RecordingResult> results = webhooks.receive(
                 endpoint.provider(), endpoint.tenant(), endpoint.secrets(), webhook, readHeaders(request), trace);
 
         ProviderDefinition.Answer expected = definition.findAnswer(webhook);
         if (expected == null || Preferences.from(request).wantsFullResponse()) {
-            return DeliveryResponseFactory.respondToWebhook(outcomes);
+            return DeliveryResponseFactory.respondToWebhook(results);
         }
         return new Response(200, null, expected.contentType(), expected.body().getBytes(UTF_8));
     }

@@ -1,6 +1,6 @@
 package dev.eventreceipts.inbound.kafka;
 
-import dev.eventreceipts.core.ledger.Ledger;
+import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
 import dev.eventreceipts.core.producer.ProducerRegistry;
@@ -70,7 +70,7 @@ class TopicReaderManager implements SmartLifecycle {
                     new RecordListener(
                             topic,
                             producers.findDefinition(topic.producer()),
-                            chunk -> deliveries.storeAll(chunk, Ledger.TIMEOUT)),
+                            chunk -> deliveries.storeAll(chunk, ReceiptRepository.TIMEOUT)),
                     new OffsetManager(topic, settings.offsetReset(), activity, guard),
                     guard));
         }

@@ -3,7 +3,7 @@ package dev.eventreceipts.inbound.redelivery;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.detection.IncidentKind;
-import dev.eventreceipts.core.ledger.Ledger;
+import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.traffic.GapCause;
@@ -82,7 +82,7 @@ class Redeliverer {
 
     private final List<Hook> hooks = new ArrayList<>();
     private final RedeliveryTables tables;
-    private final Ledger ledger;
+    private final LedgerQueries ledger;
     private final ContractRegistry contracts;
     private final ProducerActivity activity;
     private final DatabaseClock clock;
@@ -96,7 +96,7 @@ class Redeliverer {
     Redeliverer(
             ProducerProperties properties,
             RedeliveryTables tables,
-            Ledger ledger,
+            LedgerQueries ledger,
             ContractRegistry contracts,
             ProducerActivity activity,
             DatabaseClock clock,

@@ -3,8 +3,8 @@ package dev.eventreceipts.operations.compatibility;
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.ledger.LedgerRetention;
-import dev.eventreceipts.core.ledger.ReceiptQueries;
 import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
@@ -48,7 +48,7 @@ class CompatibilityCheck {
     private final RejectionRepository rejections;
     private final RejectionQueries rejectionQueries;
     private final Traffic traffic;
-    private final ReceiptQueries receiptQueries;
+    private final LedgerQueries receiptQueries;
     private final LedgerRetention retention;
 
     CompatibilityCheck(
@@ -58,7 +58,7 @@ class CompatibilityCheck {
             RejectionRepository rejections,
             RejectionQueries rejectionQueries,
             Traffic traffic,
-            ReceiptQueries receiptQueries,
+            LedgerQueries receiptQueries,
             LedgerRetention retention) {
         this.contracts = contracts;
         this.reader = reader;

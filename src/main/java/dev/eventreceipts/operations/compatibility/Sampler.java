@@ -1,6 +1,6 @@
 package dev.eventreceipts.operations.compatibility;
 
-import dev.eventreceipts.core.ledger.ReceiptQueries;
+import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.core.traffic.Traffic.Row;
@@ -37,11 +37,11 @@ final class Sampler {
     private static final int MAX_OF_KIND = 100;
 
     private final Traffic traffic;
-    private final ReceiptQueries queries;
+    private final LedgerQueries queries;
     private final Instant from;
     private final Position end;
 
-    Sampler(Traffic traffic, ReceiptQueries queries, Instant from, Position end) {
+    Sampler(Traffic traffic, LedgerQueries queries, Instant from, Position end) {
         this.traffic = traffic;
         this.queries = queries;
         this.from = from;

@@ -1,7 +1,7 @@
 package dev.eventreceipts.operations.incident;
 
 import dev.eventreceipts.core.cloudevent.OwnEvents;
-import dev.eventreceipts.core.ledger.Ledger;
+import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.inbound.delivery.DeliveryService;
 import dev.eventreceipts.operations.incident.Incident.Notified;
@@ -149,7 +149,7 @@ class Notifier {
 
     void send(Incident incident) {
         String event = Objects.requireNonNull(incident.unsentEvent());
-        deliveries.storeAll(List.of(OwnEvents.toDelivery(event)), Ledger.TIMEOUT);
+        deliveries.storeAll(List.of(OwnEvents.toDelivery(event)), ReceiptRepository.TIMEOUT);
         table.markSent(incident.id(), event);
     }
 

@@ -1,7 +1,7 @@
 package dev.eventreceipts.operations.message;
 
 import dev.eventreceipts.core.ledger.EventOutcome;
-import dev.eventreceipts.core.ledger.Ledger;
+import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.outbound.outbox.MessageQueries;
 import dev.eventreceipts.outbound.outbox.MessageRepository;
@@ -30,12 +30,16 @@ public class MessageSearch {
 
     private final MessageRepository messages;
     private final MessageQueries queries;
-    private final Ledger ledger;
+    private final LedgerQueries ledger;
     private final Traffic traffic;
     private final Database database;
 
     MessageSearch(
-            MessageRepository messages, MessageQueries queries, Ledger ledger, Traffic traffic, Database database) {
+            MessageRepository messages,
+            MessageQueries queries,
+            LedgerQueries ledger,
+            Traffic traffic,
+            Database database) {
         this.messages = messages;
         this.queries = queries;
         this.ledger = ledger;

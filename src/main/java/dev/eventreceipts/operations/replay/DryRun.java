@@ -5,7 +5,7 @@ import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.ledger.Candidate;
-import dev.eventreceipts.core.ledger.Ledger.Recording;
+import dev.eventreceipts.core.ledger.LedgerQueries.Recording;
 import dev.eventreceipts.core.ledger.RecordingResult;
 import dev.eventreceipts.core.rejection.NewRejection;
 import dev.eventreceipts.core.rejection.Rejection;

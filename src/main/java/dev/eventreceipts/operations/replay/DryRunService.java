@@ -12,8 +12,9 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
-import dev.eventreceipts.core.ledger.Ledger;
-import dev.eventreceipts.core.ledger.Ledger.Recording;
+import dev.eventreceipts.core.ledger.LedgerQueries;
+import dev.eventreceipts.core.ledger.LedgerQueries.Recording;
+import dev.eventreceipts.core.ledger.LedgerReplay;
 import dev.eventreceipts.core.ledger.RecordingResult;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.provider.ProviderDefinition;
@@ -42,7 +43,8 @@ public class DryRunService {
     private final ValidationService validation;
     private final CloudEventReader reader;
     private final ContractRegistry contracts;
-    private final Ledger ledger;
+    private final LedgerReplay ledger;
+    private final LedgerQueries ledgerQueries;
     private final RejectionStore rejectionStore;
     private final ProducerRegistry producers;
 
@@ -50,13 +52,15 @@ public class DryRunService {
             ValidationService validation,
             CloudEventReader reader,
             ContractRegistry contracts,
-            Ledger ledger,
+            LedgerReplay ledger,
+            LedgerQueries ledgerQueries,
             RejectionStore rejectionStore,
             ProducerRegistry producers) {
         this.validation = validation;
         this.reader = reader;
         this.contracts = contracts;
         this.ledger = ledger;
+        this.ledgerQueries = ledgerQueries;
         this.rejectionStore = rejectionStore;
         this.producers = producers;
     }
@@ -194,7 +198,7 @@ public class DryRunService {
                 keys.add(Ids.lowest(event.source(), event.id()));
             }
         });
-        return ledger.findRecordings(keys).stream()
+        return ledgerQueries.findRecordings(keys).stream()
                 .collect(Collectors.groupingBy(recording -> Ids.lowest(recording.receipt())));
     }
 }

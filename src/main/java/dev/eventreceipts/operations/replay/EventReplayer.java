@@ -11,7 +11,8 @@ import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.ledger.EventOutcome;
-import dev.eventreceipts.core.ledger.Ledger;
+import dev.eventreceipts.core.ledger.LedgerQueries;
+import dev.eventreceipts.core.ledger.LedgerReplay;
 import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.ledger.ReceiptView;
 import dev.eventreceipts.core.ledger.RecordedEvent;
@@ -58,7 +59,8 @@ class EventReplayer {
     private static final Set<EventOutcome> NOT_HANDLED =
             Set.of(EventOutcome.RECORDED, EventOutcome.FILTERED, EventOutcome.DISMISSED);
 
-    private final Ledger ledger;
+    private final LedgerReplay ledger;
+    private final LedgerQueries ledgerQueries;
     private final RejectionRepository rejections;
     private final RejectionStore rejectionStore;
     private final ProducerRegistry producers;
@@ -67,7 +69,8 @@ class EventReplayer {
     private final ReceiptRepository receipts;
 
     EventReplayer(
-            Ledger ledger,
+            LedgerReplay ledger,
+            LedgerQueries ledgerQueries,
             RejectionRepository rejections,
             RejectionStore rejectionStore,
             ProducerRegistry producers,
@@ -75,6 +78,7 @@ class EventReplayer {
             RejectionResolver resolver,
             ReceiptRepository receipts) {
         this.ledger = ledger;
+        this.ledgerQueries = ledgerQueries;
         this.rejections = rejections;
         this.rejectionStore = rejectionStore;
         this.producers = producers;
@@ -191,7 +195,7 @@ class EventReplayer {
         if (missed.isEmpty()) {
             return Set.of();
         }
-        return receipts.findAll(Conditions.idIn(ledger.findReceiptIds(missed))).stream()
+        return receipts.findAll(Conditions.idIn(ledgerQueries.findReceiptIds(missed))).stream()
                 .filter(receipt -> !NOT_HANDLED.contains(receipt.outcome()))
                 .map(StoredReceipt::consumer)
                 .collect(Collectors.toSet());
@@ -205,7 +209,7 @@ class EventReplayer {
             return true;
         }
         return item.lacksMessage()
-                && ledger.findWithoutData(List.of(item.receiptId())).isEmpty();
+                && ledgerQueries.findWithoutData(List.of(item.receiptId())).isEmpty();
     }
 
     /** The consumer's rejections of these events, by {@link Ids#lowest(UUID)}. */

@@ -2,8 +2,8 @@ package dev.eventreceipts.operations.replay;
 
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.Reason;
-import dev.eventreceipts.core.ledger.Ledger;
-import dev.eventreceipts.core.ledger.Ledger.Recording;
+import dev.eventreceipts.core.ledger.LedgerQueries;
+import dev.eventreceipts.core.ledger.LedgerQueries.Recording;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.OpenRejectionTable;
@@ -48,7 +48,7 @@ public class RejectionResolver {
 
     private final OpenRejectionTable openRejections;
     private final RejectionRepository rejections;
-    private final Ledger ledger;
+    private final LedgerQueries ledger;
     private final DryRunService dryRuns;
     private final Database database;
     private final ProducerRegistry producers;
@@ -59,7 +59,7 @@ public class RejectionResolver {
     RejectionResolver(
             OpenRejectionTable openRejections,
             RejectionRepository rejections,
-            Ledger ledger,
+            LedgerQueries ledger,
             DryRunService dryRuns,
             Database database,
             ProducerRegistry producers,

@@ -3,7 +3,7 @@ package dev.eventreceipts.operations.replay;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.ledger.Candidate;
-import dev.eventreceipts.core.ledger.Ledger;
+import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.rejection.Rejection;
 import java.time.Instant;
 import java.util.List;
@@ -37,7 +37,7 @@ record StoredInput(
      * the earlier events of a batch just before that, which preserves their order.
      */
     Instant arrivalOf(int index) {
-        return rejection.firstSeenAt().minus(Ledger.EVENT_SPACING.multipliedBy(validEvents.size() - 1L - index));
+        return rejection.firstSeenAt().minus(RecordedEvent.SPACING.multipliedBy(validEvents.size() - 1L - index));
     }
 
     Stream<EventSummary> allEvents() {

@@ -5,9 +5,9 @@ import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.ReadResult;
-import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.ledger.LedgerErasure;
 import dev.eventreceipts.core.ledger.LedgerErasure.StoredEvent;
+import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.ledger.LedgerRetention;
 import dev.eventreceipts.core.ledger.LedgerRetention.OldReceipt;
 import dev.eventreceipts.core.producer.ProducerRegistry;
@@ -100,7 +100,7 @@ class Eraser {
         }
     }
 
-    private final Ledger ledger;
+    private final LedgerQueries ledger;
     private final LedgerErasure tables;
     private final LedgerRetention data;
     private final RejectionRepository rejections;
@@ -114,7 +114,7 @@ class Eraser {
     private final EntityManager entities;
 
     Eraser(
-            Ledger ledger,
+            LedgerQueries ledger,
             LedgerErasure tables,
             LedgerRetention data,
             RejectionRepository rejections,

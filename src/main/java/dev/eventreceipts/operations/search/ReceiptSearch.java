@@ -1,8 +1,7 @@
 package dev.eventreceipts.operations.search;
 
 import dev.eventreceipts.core.ledger.EventOutcome;
-import dev.eventreceipts.core.ledger.Ledger;
-import dev.eventreceipts.core.ledger.ReceiptQueries;
+import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
@@ -41,23 +40,20 @@ public class ReceiptSearch {
     private static final int FEW_RECEIPTS = 2_000;
 
     private final ReceiptRepository receipts;
-    private final ReceiptQueries queries;
+    private final LedgerQueries queries;
     private final Traffic traffic;
-    private final Ledger ledger;
     private final MessageRepository messages;
     private final Database database;
 
     ReceiptSearch(
             ReceiptRepository receipts,
-            ReceiptQueries queries,
+            LedgerQueries queries,
             Traffic traffic,
-            Ledger ledger,
             MessageRepository messages,
             Database database) {
         this.receipts = receipts;
         this.queries = queries;
         this.traffic = traffic;
-        this.ledger = ledger;
         this.messages = messages;
         this.database = database;
     }
@@ -97,7 +93,7 @@ public class ReceiptSearch {
     private Slice.Finder chooseSlices(ReceiptFilter filter) {
         Optional<List<UUID>> events = findEventKeys(filter);
         if (events.isPresent()) {
-            Slice ofTheseEvents = new Slice(ledger.findReceiptIds(events.get()), null);
+            Slice ofTheseEvents = new Slice(queries.findReceiptIds(events.get()), null);
             return (start, direction) -> ofTheseEvents;
         }
         List<Traffic.Row> kinds = traffic.find(filter.kinds()).stream()

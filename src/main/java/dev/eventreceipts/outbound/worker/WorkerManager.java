@@ -2,7 +2,7 @@ package dev.eventreceipts.outbound.worker;
 
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Contracts;
-import dev.eventreceipts.core.ledger.Ledger;
+import dev.eventreceipts.core.ledger.MessagesRecorded;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.outbox.OutboxStore;
 import dev.eventreceipts.outbound.outbox.Poller;
@@ -125,7 +125,7 @@ public class WorkerManager implements SmartLifecycle, HealthIndicator {
      * the database.
      */
     @EventListener
-    void wakeUpWorkers(Ledger.MessagesRecorded recorded) {
+    void wakeUpWorkers(MessagesRecorded recorded) {
         recorded.consumers().forEach(consumer -> findWorker(consumer).ifPresent(ConsumerWorker::wakeUp));
     }
 

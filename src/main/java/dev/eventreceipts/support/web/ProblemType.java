@@ -6,9 +6,8 @@ import org.springframework.http.HttpStatusCode;
 import org.springframework.http.ProblemDetail;
 
 /**
- * The catalogue of problem types (RFC 9457 section 3.1.1): one stable {@code type}, title and status for each. Each
- * {@code Reason} for rejecting an event has the type of the same name. The comment of a type says what a client or an
- * operator should do about it, and becomes a row of the manual's reference.
+ * The catalogue of problem types (RFC 9457 section 3.1.1): one stable {@code type}, title and status for each. The
+ * comment of a type says what a client or an operator should do about it, and becomes a row of the manual's reference.
  */
 public enum ProblemType {
     /**
@@ -86,6 +85,8 @@ public enum ProblemType {
     SECRETS_UNAVAILABLE(503, "The secrets of the tenant are unavailable"),
     /** Check the URL. The startup log lists the URL of each producer. */
     NOT_FOUND(404, "Not found"),
+    /** Ask the producer for the event. To keep data longer, raise {@code event-receipts.retention.data}. */
+    DATA_REMOVED(410, "The event's data has expired or was erased"),
     /** Correct the parameter as {@code detail} says. */
     INVALID_PARAMETER(400, "A parameter is not valid"),
     /** Correct the contract as {@code detail} says. */

@@ -12,6 +12,7 @@ import static dev.eventreceipts.core.ledger.Candidates.with;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.DeliveryState;
@@ -37,6 +38,7 @@ import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.database.SqlWriter;
+import java.lang.ref.WeakReference;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -48,7 +50,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -58,6 +62,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.orm.jpa.JpaTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
 import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -118,10 +125,45 @@ class LedgerIntegrationTests {
         }
 
         @Test
+        void idleWriterDoesNotKeepItsLastGroup() {
+            var candidate = new AtomicReference<>(paid(id));
+            var written = new WeakReference<>(candidate.get());
+
+            record(candidate.getAndSet(null));
+
+            await().until(() -> {
+                System.gc();
+                return written.get() == null;
+            });
+        }
+
+        /** A transaction would hold one of the application's connections while the delivery waits for its group. */
+        @Test
+        void recordingBeginsNoJpaTransaction(@ReceiverBean JpaTransactionManager manager) {
+            List<Thread> beginners = new CopyOnWriteArrayList<>();
+            var original = manager.getTransactionExecutionListeners();
+            manager.setTransactionExecutionListeners(List.of(new TransactionExecutionListener() {
+                @Override
+                public void beforeBegin(TransactionExecution transaction) {
+                    beginners.add(Thread.currentThread());
+                }
+            }));
+            try {
+                RecordingResult result = record(paid(id));
+                assertThat(beginners).doesNotContain(Thread.currentThread());
+
+                receipt(result);
+                assertThat(beginners).as("after a query").contains(Thread.currentThread());
+            } finally {
+                manager.setTransactionExecutionListeners(original);
+            }
+        }
+
+        @Test
         void rejectionsKeepTheirOrderIfTheGroupIsWrittenOneByOne() {
             var group = List.of(paid(id + "\0"), rejected(id + 1, "a"), rejected(id + 2, "b"), rejected(id + 3, "c"));
 
-            List<RecordingResult> outcomes = ledger.record(group, Ledger.TIMEOUT);
+            List<RecordingResult> outcomes = receipts.record(group, ReceiptRepository.TIMEOUT);
 
             assertThat(outcomes.subList(1, 4).stream()
                             .map(outcome -> outcome.rejections().get(0).rejectionId())
@@ -221,7 +263,7 @@ class LedgerIntegrationTests {
         static final JsonMapper JSON = JsonMapper.builder().build();
 
         @ReceiverBean
-        Ledger ledger;
+        LedgerReplay ledger;
 
         @ReceiverBean
         ReceiptRepository receipts;
@@ -275,10 +317,10 @@ class LedgerIntegrationTests {
             Stream<Candidate.Valid> again =
                     IntStream.range(0, 20).boxed().flatMap(n -> Collections.nCopies(n, paid(id + n)).stream());
 
-            ledger.record(
+            receipts.record(
                     Stream.concat(again, Stream.of(paidWithUnreadMember(id + 0)))
                             .toList(),
-                    Ledger.TIMEOUT);
+                    ReceiptRepository.TIMEOUT);
 
             for (int n = 0; n < 20; n++) {
                 assertThat(receipt(first.get(n)))
@@ -478,7 +520,7 @@ class LedgerIntegrationTests {
                     null);
 
             List<RecordingResult> outcomes =
-                    ledger.record(List.of(paid(id + "a"), broken, paid(id + "b")), Ledger.TIMEOUT);
+                    receipts.record(List.of(paid(id + "a"), broken, paid(id + "b")), ReceiptRepository.TIMEOUT);
 
             assertThat(outcomes)
                     .extracting(RecordingResult::state)
@@ -552,12 +594,12 @@ class LedgerIntegrationTests {
         }
 
         RecordingResult recordInvalid(Delivery delivery, ReadResult.Invalid invalid) {
-            return ledger.record(List.of(new Candidate.Invalid(delivery, invalid)), Ledger.TIMEOUT)
+            return receipts.record(List.of(new Candidate.Invalid(delivery, invalid)), ReceiptRepository.TIMEOUT)
                     .get(0);
         }
 
         RecordingResult record(Candidate.Valid request) {
-            return ledger.record(List.of(request), Ledger.TIMEOUT).get(0);
+            return receipts.record(List.of(request), ReceiptRepository.TIMEOUT).get(0);
         }
 
         StoredReceipt receipt(RecordingResult outcome) {

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.Delivery;
-import dev.eventreceipts.core.ledger.Ledger;
 import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
@@ -157,7 +156,7 @@ class TopicIntegrationTests {
         new RecordListener(
                         ordersTopic(),
                         null,
-                        chunk -> running.bean(DeliveryService.class).storeAll(chunk, Ledger.TIMEOUT))
+                        chunk -> running.bean(DeliveryService.class).storeAll(chunk, ReceiptRepository.TIMEOUT))
                 .receive(poll);
 
         for (int i = 0; i < 20; i++) {
@@ -166,6 +165,21 @@ class TopicIntegrationTests {
             assertThat(receipt.at("/event/extensions/number") + " " + receipt.at("/duplicates"))
                     .isEqualTo(i + " 99");
         }
+    }
+
+    /** The POM replaces the versions of the compression libraries with which Kafka's client was built. */
+    @ParameterizedTest
+    @ValueSource(strings = {"gzip", "snappy", "lz4", "zstd"})
+    void compressedRecordIsRead(String compression) {
+        String id = ReceiverClient.newId();
+        Map<String, Object> settings = KafkaTestUtils.producerProps(broker);
+        settings.put("compression.type", compression);
+        try (var compressing = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            compressing.send(
+                    KafkaMessageFactory.createWriter("orders", new byte[0]).writeBinary(event(id, SOURCE, 1)));
+        }
+
+        assertThat(awaitOne("/receipts", id).at("/event/id").asString()).isEqualTo(id);
     }
 
     private static Topic ordersTopic() {
@@ -318,7 +332,9 @@ class TopicIntegrationTests {
     @ValueSource(strings = {"Count-Id", "id", "event_id", "eventId"})
     void plainRecordsThatDifferInAnIdHeaderAreSeparateRejections(String header) {
         running.bean(DeliveryService.class)
-                .storeAll(List.of(toDelivery(header, "1", "session-id", "x"), toDelivery(header, "2")), Ledger.TIMEOUT);
+                .storeAll(
+                        List.of(toDelivery(header, "1", "session-id", "x"), toDelivery(header, "2")),
+                        ReceiptRepository.TIMEOUT);
 
         assertThat(running.bean(JdbcTemplate.class)
                         .queryForList("select headers from event_receipts_rejection", String.class))

@@ -3,7 +3,6 @@ package dev.eventreceipts.support.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-import dev.eventreceipts.core.cloudevent.Reason;
 import java.net.URI;
 import java.time.Instant;
 import java.util.Map;
@@ -162,12 +161,5 @@ class ApiErrorHandlerTests {
                 .bodyText()
                 .contains("ledger-unavailable")
                 .doesNotContain("secret");
-    }
-
-    @Test
-    void eachReasonHasAProblemTypeWithAnErrorStatus() {
-        assertThat(Reason.values())
-                .allSatisfy(reason ->
-                        assertThat(ProblemType.valueOf(reason.name()).status()).isBetween(400, 422));
     }
 }

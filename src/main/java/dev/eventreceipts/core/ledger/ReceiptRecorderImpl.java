@@ -3,16 +3,22 @@ package dev.eventreceipts.core.ledger;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.Violation;
-import dev.eventreceipts.core.ledger.GroupCommit.Pending;
+import dev.eventreceipts.core.ledger.GroupQueue.Pending;
+import dev.eventreceipts.core.rejection.RejectionStore;
+import dev.eventreceipts.core.traffic.TrafficCounter;
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.SqlWriter;
+import dev.eventreceipts.support.host.BackgroundThread;
+import dev.eventreceipts.support.host.VitalThreadMonitor;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.core.NestedRuntimeException;
 import org.springframework.dao.DataAccessException;
 import org.springframework.dao.DataAccessResourceFailureException;
@@ -20,11 +26,14 @@ import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.transaction.TransactionException;
 
 /**
- * Commits a group of deliveries and completes their outcomes. If the database is unavailable, all deliveries fail.
- * After any other failure, each event is written again separately, so that one bad event never fails the others,
- * whatever it throws.
+ * Implements {@link ReceiptRepository#record} with group commit: deliveries that wait at the same moment share their
+ * statements and commits. A request waits in a queue, from which a writer thread takes a group and passes it to
+ * {@link GroupRecorder#recordDeliveries}.
+ *
+ * <p>If the database is unavailable, all deliveries of the group fail. After any other failure, each event is written
+ * again separately, so that one bad event never fails the others, whatever it throws.
  */
-final class GroupWriter {
+class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
 
     private static final Violation UNSTORABLE =
             new Violation(Reason.MALFORMED_EVENT, "The database cannot store a value of this event.");
@@ -32,35 +41,71 @@ final class GroupWriter {
     private static final Violation UNPROCESSABLE =
             new Violation(Reason.MALFORMED_EVENT, "The receiver cannot process a value of this event.");
 
-    private static final Logger log = LoggerFactory.getLogger(Ledger.class);
+    private static final Logger log = LoggerFactory.getLogger(ReceiptRepository.class);
 
     private final SqlWriter writer;
-    private final Supplier<GroupRecorder> recorders;
-    private final Consumer<Set<String>> announceMessages;
+    private final DatabaseClock clock;
+    private final ReceiptTable receipts;
+    private final RejectionStore rejections;
+    private final TrafficCounter traffic;
+    private final ApplicationEventPublisher publisher;
+    private final GroupQueue queue = new GroupQueue();
+    private final List<Thread> threads = new ArrayList<>();
 
     private volatile boolean isDatabaseAvailable = true;
 
-    /**
-     * @param recorders creates a recorder for each group
-     * @param announceMessages runs after a commit of new outbox messages, and gets their consumers
-     */
-    GroupWriter(SqlWriter writer, Supplier<GroupRecorder> recorders, Consumer<Set<String>> announceMessages) {
-        this.writer = writer;
-        this.recorders = recorders;
-        this.announceMessages = announceMessages;
+    ReceiptRecorderImpl(
+            Database database,
+            DatabaseClock clock,
+            ReceiptTable receipts,
+            RejectionStore rejections,
+            TrafficCounter traffic,
+            ApplicationEventPublisher publisher,
+            VitalThreadMonitor monitor) {
+        this.writer = database.deliveries();
+        this.clock = clock;
+        this.receipts = receipts;
+        this.rejections = rejections;
+        this.traffic = traffic;
+        this.publisher = publisher;
+        for (int number = 1; number <= database.dialect().maxWriters(); number++) {
+            Thread thread = new BackgroundThread(this::writeUntilClosed, "ledger-writer-" + number);
+            thread.setDaemon(true);
+            monitor.watch(thread);
+            threads.add(thread);
+        }
+        threads.forEach(Thread::start);
     }
 
-    void write(List<Pending> group) {
-        GroupRecorder recorder = recorders.get();
+    @Override
+    public List<RecordingResult> record(List<? extends Candidate> candidates, Duration timeout) {
+        return queue.submitAndWait(candidates, timeout);
+    }
+
+    /** Runs on each writer thread, and completes the deliveries for which {@link #record} waits. */
+    private void writeUntilClosed() {
+        for (List<Pending> group = queue.awaitGroup(); !group.isEmpty(); group = queue.awaitGroup()) {
+            try {
+                write(group);
+            } catch (RuntimeException | Error e) {
+                log.error("A group of deliveries has failed", e);
+                group.forEach(delivery -> delivery.results.completeExceptionally(e));
+            }
+            group.clear(); // Otherwise an idle writer would keep the payloads of its last group in memory.
+        }
+    }
+
+    private void write(List<Pending> group) {
+        GroupRecorder recorder = new GroupRecorder(writer, clock.instant(), receipts, rejections, traffic);
         try {
             writeTogether(group, recorder);
             logRecovery();
         } catch (DataAccessResourceFailureException | TransactionException e) {
-            group.forEach(delivery -> delivery.outcomes.completeExceptionally(e));
+            group.forEach(delivery -> delivery.results.completeExceptionally(e));
             logUnavailable(e);
         } catch (DataAccessException e) {
             group.forEach(delivery -> writeOneByOne(delivery, recorder));
-            if (group.stream().allMatch(delivery -> delivery.outcomes.isCompletedExceptionally())) {
+            if (group.stream().allMatch(delivery -> delivery.results.isCompletedExceptionally())) {
                 logUnavailable(e);
             } else {
                 logRecovery();
@@ -73,31 +118,31 @@ final class GroupWriter {
     private void writeTogether(List<Pending> group, GroupRecorder recorder) {
         List<Candidate> candidates = new ArrayList<>();
         group.forEach(delivery -> candidates.addAll(delivery.candidates));
-        List<RecordingResult> outcomes = writer.inSteps(() -> recorder.recordDeliveries(candidates));
-        afterCommit(outcomes, recorder);
+        List<RecordingResult> results = writer.inSteps(() -> recorder.recordDeliveries(candidates));
+        afterCommit(results, recorder);
         int start = 0;
         for (Pending delivery : group) {
             int end = start + delivery.candidates.size();
-            delivery.outcomes.complete(outcomes.subList(start, end));
+            delivery.results.complete(results.subList(start, end));
             start = end;
         }
     }
 
     private void writeOneByOne(Pending delivery, GroupRecorder recorder) {
         try {
-            List<RecordingResult> outcomes = new ArrayList<>();
+            List<RecordingResult> results = new ArrayList<>();
             for (Candidate candidate : delivery.candidates) {
-                if (delivery.outcomes.isDone()) { // Its request has timed out.
+                if (delivery.results.isDone()) { // Its request has timed out.
                     return;
                 }
-                outcomes.add(writeAlone(candidate, recorder));
+                results.add(writeAlone(candidate, recorder));
             }
-            delivery.outcomes.complete(outcomes);
+            delivery.results.complete(results);
         } catch (DataAccessException | TransactionException e) {
-            delivery.outcomes.completeExceptionally(e);
+            delivery.results.completeExceptionally(e);
         } catch (RuntimeException | Error e) {
             log.error("A delivery could be neither recorded nor stored as a rejection, so it must be retried", e);
-            delivery.outcomes.completeExceptionally(e);
+            delivery.results.completeExceptionally(e);
         }
     }
 
@@ -108,10 +153,10 @@ final class GroupWriter {
     private RecordingResult writeAlone(Candidate candidate, GroupRecorder recorder) {
         try {
             // The rest of the group waits for this event, so it must not wait long for a locked row.
-            List<RecordingResult> outcomes =
+            List<RecordingResult> results =
                     writer.inTransactionWithShortLockTimeout(() -> recorder.recordDeliveries(List.of(candidate)));
-            afterCommit(outcomes, recorder);
-            return outcomes.get(0);
+            afterCommit(results, recorder);
+            return results.get(0);
         } catch (DataIntegrityViolationException e) {
             if (!(candidate instanceof Candidate.Valid event)) {
                 // Not even the rejection can be stored, so the delivery must not be acknowledged.
@@ -139,13 +184,13 @@ final class GroupWriter {
         return writeAlone(new Candidate.Invalid(event.delivery(), invalid), recorder);
     }
 
-    private void afterCommit(List<RecordingResult> outcomes, GroupRecorder recorder) {
-        recorder.countReceipts(outcomes);
-        Set<String> consumers = outcomes.stream()
+    private void afterCommit(List<RecordingResult> results, GroupRecorder recorder) {
+        recorder.countReceipts(results);
+        Set<String> consumers = results.stream()
                 .flatMap(RecordingResult::consumersWithNewMessage)
                 .collect(Collectors.toSet());
         if (!consumers.isEmpty()) {
-            announceMessages.accept(consumers);
+            publisher.publishEvent(new MessagesRecorded(consumers));
         }
     }
 
@@ -161,6 +206,19 @@ final class GroupWriter {
         if (!isDatabaseAvailable) {
             isDatabaseAvailable = true;
             log.info("The database records deliveries again");
+        }
+    }
+
+    /** Records the deliveries that are still waiting. By now, the web server has stopped. */
+    @Override
+    public void close() {
+        queue.close();
+        try {
+            for (Thread thread : threads) {
+                thread.join(ReceiptRepository.TIMEOUT.toMillis());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }

@@ -1,7 +1,6 @@
 package dev.eventreceipts.core.ledger;
 
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
-import dev.eventreceipts.support.host.BackgroundThread;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,19 +13,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Lets deliveries that wait at the same moment share their statements and commits. A single delivery is written
+ * Hands the deliveries that wait at the same moment to a writer thread, as one group. A single delivery is written
  * immediately. Deliveries that arrive during that write form the next group.
  *
  * <p>Normally one group is written at a time, because few large groups are cheaper than many small ones. If a group is
  * held up, by a locked row or a distant database, another writer begins the next one.
  */
-final class GroupCommit implements AutoCloseable {
+final class GroupQueue {
 
     private static final int MAX_WAITING_DELIVERIES = 4_096;
 
@@ -41,11 +37,6 @@ final class GroupCommit implements AutoCloseable {
      * when the first merely waits for a CPU core, which gains nothing and makes the groups smaller.
      */
     private static final Duration HELD_UP_AFTER = Duration.ofMillis(15);
-
-    private static final Logger log = LoggerFactory.getLogger(GroupCommit.class);
-
-    private final Consumer<List<Pending>> write;
-    private final List<Thread> writers = new ArrayList<>();
 
     /** Guards all fields below. */
     private final Lock lock = new ReentrantLock();
@@ -63,11 +54,11 @@ final class GroupCommit implements AutoCloseable {
      */
     private long heldUpAt;
 
-    /** A delivery whose request waits for the outcomes. */
+    /** A delivery whose request waits for the results. */
     static final class Pending {
 
         final List<? extends Candidate> candidates;
-        final CompletableFuture<List<RecordingResult>> outcomes = new CompletableFuture<>();
+        final CompletableFuture<List<RecordingResult>> results = new CompletableFuture<>();
         private volatile boolean isBegun;
 
         private Pending(List<? extends Candidate> candidates) {
@@ -76,31 +67,15 @@ final class GroupCommit implements AutoCloseable {
     }
 
     /**
-     * @param maxWriters how many groups may be written at the same time
-     * @param write writes a group, and completes the outcomes of each delivery in it
-     * @param watch is called with each writer thread before it starts
-     */
-    GroupCommit(int maxWriters, Consumer<List<Pending>> write, Consumer<Thread> watch) {
-        this.write = write;
-        for (int number = 1; number <= maxWriters; number++) {
-            Thread writer = new BackgroundThread(this::writeUntilClosed, "ledger-writer-" + number);
-            writer.setDaemon(true);
-            watch.accept(writer);
-            writers.add(writer);
-        }
-        writers.forEach(Thread::start);
-    }
-
-    /**
-     * Waits until a delivery is written.
+     * Adds a delivery to the queue, and waits until a writer has completed it.
      *
      * @throws DatabaseUnavailableException if that fails, if it takes too long, or if too many deliveries wait
      */
-    List<RecordingResult> record(List<? extends Candidate> candidates, Duration timeout) {
+    List<RecordingResult> submitAndWait(List<? extends Candidate> candidates, Duration timeout) {
         Pending delivery = new Pending(candidates);
         enqueue(delivery);
         try {
-            return delivery.outcomes.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return delivery.results.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw new DatabaseUnavailableException(false, e.getCause());
         } catch (TimeoutException e) {
@@ -109,26 +84,18 @@ final class GroupCommit implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new DatabaseUnavailableException(false, e);
         } finally {
-            delivery.outcomes.cancel(false); // Writers skip a delivery that nobody waits for.
+            delivery.results.cancel(false); // Writers skip a delivery that nobody waits for.
         }
     }
 
-    /** Stops accepting deliveries, and writes those that are waiting. */
-    @Override
-    public void close() {
+    /** Stops accepting deliveries, but still hands those that are waiting to the writers. */
+    void close() {
         lock.lock();
         try {
             open = false;
             hasWork.signalAll();
         } finally {
             lock.unlock();
-        }
-        try {
-            for (Thread writer : writers) {
-                writer.join(Ledger.TIMEOUT.toMillis());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 
@@ -147,20 +114,8 @@ final class GroupCommit implements AutoCloseable {
         }
     }
 
-    private void writeUntilClosed() {
-        for (List<Pending> group = awaitGroup(); !group.isEmpty(); group = awaitGroup()) {
-            try {
-                write.accept(group);
-            } catch (RuntimeException | Error e) {
-                log.error("A group of deliveries has failed", e);
-                group.forEach(delivery -> delivery.outcomes.completeExceptionally(e));
-            }
-            group.clear(); // Otherwise an idle writer would keep the payloads of its last group in memory.
-        }
-    }
-
     /** Waits until this writer may begin a group. Returns an empty group after closing, once no delivery waits. */
-    private List<Pending> awaitGroup() {
+    List<Pending> awaitGroup() {
         lock.lock();
         try {
             if (Thread.currentThread().equals(busyWriter)) {
@@ -196,7 +151,7 @@ final class GroupCommit implements AutoCloseable {
         long bytes = 0;
         while (!waiting.isEmpty() && events < MAX_EVENTS && bytes < MAX_BYTES) {
             Pending delivery = waiting.remove();
-            if (!delivery.outcomes.isDone()) {
+            if (!delivery.results.isDone()) {
                 delivery.isBegun = true;
                 group.add(delivery);
                 events += delivery.candidates.size();

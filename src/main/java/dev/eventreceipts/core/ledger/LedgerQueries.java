@@ -1,23 +1,30 @@
 package dev.eventreceipts.core.ledger;
 
 import dev.eventreceipts.core.cloudevent.Ids;
+import dev.eventreceipts.core.rejection.RejectionStore;
+import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.web.Position;
 import dev.eventreceipts.support.web.Slice;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
-/** Narrows a search of receipts by reading only indexes. {@link ReceiptRepository} then loads the rows. */
+/** Finds receipts by the ledger's indexes, without their payloads. {@link ReceiptRepository} loads whole receipts. */
 @Component
-public class ReceiptQueries {
+public class LedgerQueries {
 
     /** How many receipts one statement scans if no index supports the search's filter. */
     private static final int SLICE = 10_000;
@@ -29,9 +36,70 @@ public class ReceiptQueries {
     private static final int MAX_EVENTS_OF_SUBJECT = 1_000;
 
     private final JdbcClient jdbc;
+    private final Database database;
+    private final ReceiptTable receipts;
+    private final RejectionStore rejections;
 
-    ReceiptQueries(JdbcClient jdbc) {
+    /** Which consumer has recorded a receipt, for which type of event, and when. */
+    public record Recording(UUID receipt, String consumer, String type, Instant at) {
+
+        /**
+         * Whether the receipt was recorded after a rejection of the same source and id, and so may correct it.
+         *
+         * @param rejectedBy the consumer that rejected the event; if null, any consumer's receipt counts
+         */
+        public boolean follows(@Nullable String rejectedBy, Instant rejectedAt) {
+            return (rejectedBy == null || rejectedBy.equals(consumer)) && at.isAfter(rejectedAt);
+        }
+    }
+
+    LedgerQueries(JdbcClient jdbc, Database database, ReceiptTable receipts, RejectionStore rejections) {
         this.jdbc = jdbc;
+        this.database = database;
+        this.receipts = receipts;
+        this.rejections = rejections;
+    }
+
+    /**
+     * Finds the receipts that any consumer has for these events, in any order.
+     *
+     * @param events for each event, any id whose first half comes from its source and id: a content id, a receipt id, a
+     *     rejection id or {@link Ids#lowest(String, String)}
+     */
+    public List<UUID> findReceiptIds(Collection<UUID> events) {
+        return receipts.findReceiptIdsOfEvents(database.shared(), events);
+    }
+
+    /**
+     * Finds out which of these events have a receipt, a rejection or a tombstone. In the result,
+     * {@link Ids#lowest(UUID)} identifies each such event.
+     */
+    public Set<UUID> findKnown(Collection<UUID> events) {
+        // A replay adds a receipt for a rejection, and an erasure adds a tombstone. The tables are read in that order,
+        // so that an event is found even if one of these runs concurrently.
+        return Stream.of(
+                        rejections.findIdsOfEvents(events),
+                        findReceiptIds(events),
+                        receipts.findTombstonesOfEvents(database.shared(), events))
+                .flatMap(List::stream)
+                .map(Ids::lowest)
+                .collect(Collectors.toSet());
+    }
+
+    /** Like {@link #findReceiptIds}, with the consumer and the time of each receipt. */
+    public List<Recording> findRecordings(Collection<UUID> events) {
+        return receipts.findRecordingsAbout(database.shared(), events);
+    }
+
+    /** Returns those of the receipts whose data retention or an erasure has removed. */
+    public Set<UUID> findWithoutData(List<UUID> receiptIds) {
+        Set<UUID> withoutData = new HashSet<>();
+        receipts.forEach(database.shared(), receiptIds, receipt -> {
+            if (receipt.lacksData()) {
+                withoutData.add(receipt.id());
+            }
+        });
+        return withoutData;
     }
 
     /** Divides a search that no index supports into {@linkplain Slice time ranges} of 10,000 receipts each. */
@@ -56,7 +124,7 @@ public class ReceiptQueries {
                 order by kind desc, recorded_at desc, id desc""";
         return selectOfKind(kind, range, before, limit)
                 .param("from", Objects.requireNonNullElse(from, Instant.EPOCH).atOffset(ZoneOffset.UTC))
-                .query(ReceiptQueries::readPosition)
+                .query(LedgerQueries::readPosition)
                 .list();
     }
 
@@ -64,7 +132,7 @@ public class ReceiptQueries {
     public List<Position> findOldestOfKind(long kind, Position after, int limit) {
         String range = "recorded_at >= :time and (recorded_at > :time or id > :id) order by kind, recorded_at, id";
         return selectOfKind(kind, range, after, limit)
-                .query(ReceiptQueries::readPosition)
+                .query(LedgerQueries::readPosition)
                 .list();
     }
 
@@ -102,7 +170,7 @@ public class ReceiptQueries {
                 where left(subject, 200) = left(?, 200) and subject = ? limit ?""".formatted(isShort);
         List<Optional<UUID>> ids = jdbc.sql(select)
                 .params(subject, subject, MAX_EVENTS_OF_SUBJECT)
-                .query(ReceiptQueries::readLowestId)
+                .query(LedgerQueries::readLowestId)
                 .list();
         if (ids.size() == MAX_EVENTS_OF_SUBJECT || ids.stream().anyMatch(Optional::isEmpty)) {
             return Optional.empty();
