@@ -3,6 +3,7 @@ package dev.eventreceipts.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.fixtures.Browsers;
 import dev.eventreceipts.fixtures.EventBuilder;
@@ -370,6 +371,27 @@ class ConsoleBrowserTests {
 
         awaitText("main", "What would be erased", "3 lose their data");
         illustrate(browser, "erasure", 700);
+    }
+
+    @Test
+    void producersHtmlIsDownloadedAndItsScriptDoesNotRun(@TempDir Path downloads) throws IOException {
+        Files.writeString(contracts.resolve("pages.yaml"), "{ id: pages, types: [page] }");
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
+        String html = "<script>localStorage.hasRun = true</script>";
+        Map<String, String> headers =
+                EventBuilder.order().type("page").datacontenttype("text/html").headers();
+        String receipt = running.client().post("/events", headers, html).at("/receipts/0/id");
+        browser.executeCdpCommand(
+                "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", downloads.toString()));
+        open("/console/receipts/" + receipt);
+
+        browser.findElement(By.linkText("Download")).click();
+
+        Path saved = downloads.resolve(receipt + ".bin");
+        await().until(() ->
+                saved.toFile().length() > 0 || browser.getCurrentUrl().endsWith("/event"));
+        assertThat(browser.executeScript("return localStorage.hasRun")).isNull();
+        assertThat(saved).hasContent(html);
     }
 
     /** The story that the console is for. */
