@@ -84,7 +84,9 @@ class EventPages {
             var rest = new Paging(paging.limit(), progress.found.next());
             model.addAttribute("ahead", group(search.findByIdOrSubject(inPeriod, details, rest)));
         }
+        boolean isSearch = filter.q() != null || progress.needsMore();
         model.addAttribute("filter", filter)
+                .addAttribute("refresh", isSearch || paging.cursor() != null ? null : urlWith("cursor"))
                 .addAttribute("period", period)
                 .addAttribute("chips", findChips(request))
                 .addAttribute("outcomes", EventOutcome.values())

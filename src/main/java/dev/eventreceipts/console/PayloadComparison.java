@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
 import org.springframework.ui.Model;
 import tools.jackson.core.JsonPointer;
@@ -55,7 +56,11 @@ class PayloadComparison {
             fieldsByPointer(contract, earlier).forEach(read::putIfAbsent);
         }
         Set<JsonPointer> unreadable = findUnreadable(contract, event, before, violations);
-        var lines = new PayloadDiff(before, event.json(), reader.schemaVersion(), read, unreadable).compare();
+        List<JsonPointer> violated = violations.stream()
+                .flatMap(violation -> Stream.ofNullable(violation.location()))
+                .map(JsonPointer::compile)
+                .toList();
+        var lines = new PayloadDiff(before, event.json(), reader.schemaVersion(), read, unreadable, violated).compare();
         model.addAttribute("accepted", accepted)
                 .addAttribute("difference", lines)
                 .addAttribute("unfolded", PayloadDiff.countUnfolded(lines));

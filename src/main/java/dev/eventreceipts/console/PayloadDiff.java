@@ -13,20 +13,22 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Compares the last accepted payload ({@code before}) with a rejected one ({@code now}), with one line for each JSON
- * Pointer. Values differ from event to event, so only their JSON types are compared. In a list, only the first item is
- * compared.
+ * Pointer. Values differ from event to event, so only their JSON types are compared. Of each list, one item is
+ * compared: the rejected one, or else the first.
  *
  * @param before a missing node if no event was accepted
  * @param version the pointer of the schema version, which is the only value that is compared
  * @param read the names of the fields that the consumer read before, or would read now, by their pointers
- * @param unreadable the pointers at which the consumer finds no valid value
+ * @param unreadable the pointers of the fields for which the consumer finds no valid value
+ * @param violated the locations that the violations name, which may lie inside a field
  */
 record PayloadDiff(
         JsonNode before,
         JsonNode now,
         JsonPointer version,
         Map<JsonPointer, String> read,
-        Set<JsonPointer> unreadable) {
+        Set<JsonPointer> unreadable,
+        List<JsonPointer> violated) {
 
     private static final int MAX_LINES = 1_000;
     private static final int MAX_UNFOLDED = 12;
@@ -34,9 +36,11 @@ record PayloadDiff(
 
     /** The result of comparing the payloads at one pointer. The constants are ordered by importance. */
     enum Kind {
-        /** The consumer reads this pointer, and its value is gone or invalid. */
+        /** The consumer reads this pointer, and its value is gone. */
         MISSING,
+        INVALID,
         NEW,
+        REMOVED,
         CHANGED,
         READ,
         /** The value is null in only one payload, which usually does not mean that the schema has changed. */
@@ -49,14 +53,28 @@ record PayloadDiff(
      *
      * @param before empty if the accepted payload has nothing at the pointer
      * @param now empty if the rejected payload has nothing at the pointer
+     * @param field the name under which the consumer reads the value; null if it reads none here
      */
     record Line(
             String pointer,
             String before,
             String now,
             Kind kind,
-            boolean isRead,
-            @Nullable String note) {
+            @Nullable String field) {
+
+        public boolean isUnreadable() {
+            return kind == Kind.MISSING || kind == Kind.INVALID;
+        }
+
+        /**
+         * Whether this line explains the other one, as a missing {@code /customer/id} explains a removed
+         * {@code /customer}.
+         */
+        private boolean replaces(Line other) {
+            return isUnreadable()
+                    && (other.isUnreadable() || other.kind == Kind.REMOVED)
+                    && pointer.startsWith(other.pointer + "/");
+        }
 
         public boolean isChange() {
             return kind.compareTo(Kind.CHANGED) <= 0;
@@ -67,8 +85,10 @@ record PayloadDiff(
     List<Line> compare() {
         Set<JsonPointer> pointers = new LinkedHashSet<>(read.keySet());
         collect(JsonPointer.empty(), pointers);
-        return pointers.stream()
-                .map(this::toLine)
+        List<Line> lines = pointers.stream().map(this::toLine).toList();
+        return lines.stream()
+                .filter(line ->
+                        now.at(line.pointer).isValueNode() || lines.stream().noneMatch(other -> other.replaces(line)))
                 .sorted(Comparator.comparing(Line::kind))
                 .toList();
     }
@@ -90,7 +110,7 @@ record PayloadDiff(
             return;
         }
         JsonNode current = now.at(pointer);
-        JsonNode old = before.at(pointer);
+        JsonNode old = findBefore(pointer);
         // Null and an empty list do not show which fields an earlier event could have had there.
         boolean isLeaf = current.isEmpty() || old.isNull() || (old.isArray() && old.isEmpty());
         if (isLeaf || (!old.isMissingNode() && old.getNodeType() != current.getNodeType())) {
@@ -100,7 +120,7 @@ record PayloadDiff(
             return;
         }
         if (current.isArray()) {
-            collect(pointer.appendIndex(0), pointers);
+            collect(pointer.appendIndex(chooseItem(pointer)), pointers);
         } else {
             Stream.concat(old.propertyNames().stream(), current.propertyNames().stream())
                     .distinct()
@@ -108,28 +128,52 @@ record PayloadDiff(
         }
     }
 
+    private int chooseItem(JsonPointer list) {
+        return violated.stream()
+                .map(JsonPointer::toString)
+                .filter(location -> location.startsWith(list + "/"))
+                .map(location ->
+                        JsonPointer.compile(location.substring(list.length())).getMatchingIndex())
+                .filter(now.at(list)::has)
+                .findFirst()
+                .orElse(0);
+    }
+
+    /** Finds the accepted payload's value. If one of its lists is too short, that list's first item stands in. */
+    private JsonNode findBefore(JsonPointer pointer) {
+        JsonNode value = before;
+        for (JsonPointer rest = pointer; !rest.matches(); rest = rest.tail()) {
+            int index = rest.getMatchingIndex();
+            value = value.isArray()
+                    ? value.path(index < value.size() || read.containsKey(pointer) ? index : 0)
+                    : value.path(rest.getMatchingProperty());
+        }
+        return value;
+    }
+
     private Line toLine(JsonPointer pointer) {
-        JsonNode old = before.at(pointer);
+        JsonNode old = findBefore(pointer);
         JsonNode current = now.at(pointer);
-        String field = read.get(pointer);
+        return new Line(
+                pointer.toString(), show(old), show(current), classify(pointer, old, current), read.get(pointer));
+    }
+
+    private Kind classify(JsonPointer pointer, JsonNode old, JsonNode current) {
+        if (unreadable.contains(pointer) || violated.contains(pointer)) {
+            return current.isMissingNode() ? Kind.MISSING : Kind.INVALID;
+        }
         boolean isSame = before.isMissingNode()
                 || (pointer.equals(version) ? old.equals(current) : old.getNodeType() == current.getNodeType());
-        boolean isNullInOne = (old.isNull() || current.isNull()) && !old.isMissingNode() && !current.isMissingNode();
-        Kind kind;
-        String note = field == null || pointer.toString().equals("/" + field) ? null : "read as " + field;
-        if (field != null && unreadable.contains(pointer)) {
-            kind = Kind.MISSING;
-            note = field + (current.isMissingNode() ? " is missing here" : " is not valid here");
-        } else if (!isSame && old.isMissingNode()) {
-            kind = Kind.NEW;
-            note = note == null ? "new" : "new, " + note;
-        } else if (!isSame && !isNullInOne) {
-            kind = Kind.CHANGED;
-            note = current.isMissingNode() ? "removed" : note;
-        } else {
-            kind = field != null ? Kind.READ : isSame ? Kind.SAME : Kind.NULL_IN_ONE;
+        if (isSame) {
+            return read.containsKey(pointer) ? Kind.READ : Kind.SAME;
         }
-        return new Line(pointer.toString(), show(old), show(current), kind, field != null, note);
+        if (old.isMissingNode() || current.isMissingNode()) {
+            return old.isMissingNode() ? Kind.NEW : Kind.REMOVED;
+        }
+        if (old.isNull() || current.isNull()) {
+            return read.containsKey(pointer) ? Kind.READ : Kind.NULL_IN_ONE;
+        }
+        return Kind.CHANGED;
     }
 
     private static String show(JsonNode value) {

@@ -31,7 +31,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
-import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.interactions.Actions;
@@ -360,7 +359,7 @@ class ConsoleBrowserTests {
     }
 
     @Test
-    void erasureIsPreviewedBeforeAnythingIsErased() throws IOException {
+    void erasureIsPreviewedBeforeAnythingIsErased() {
         for (int i = 0; i < 3; i++) {
             pay("""
                 {"schemaVersion":1,"amount":12.00,"customer":{"id":"cus_5150","email":"ada@example.com"}}""", 201);
@@ -370,7 +369,7 @@ class ConsoleBrowserTests {
         browser.findElement(By.name("text")).sendKeys("ada@example.com", Keys.ENTER);
 
         awaitText("main", "What would be erased", "3 lose their data");
-        illustrate(browser, "erasure", 700);
+        assertThat(text("button.irreversible")).isEqualTo("Erase");
     }
 
     @Test
@@ -406,12 +405,7 @@ class ConsoleBrowserTests {
         open("/console");
         browser.findElement(By.linkText("payments@1 does not accept schema version 2"))
                 .click();
-        awaitText(".diff .missing", "customerId is missing here");
-        // The manual should not show the name of a temporary directory.
-        browser.executeScript(
-                "document.querySelectorAll('code').forEach(code => code.textContent = code.textContent.replace(arguments[0], 'contracts'))",
-                contracts.toString());
-        illustrate(browser, "rejected", 1190);
+        awaitText(".diff .missing", "missing", "read as customerId");
 
         acceptSecondVersion(contracts.resolve("payments.yaml"), "/payer/reference");
         running.bean(ContractRegistry.class).reload();
@@ -491,17 +485,5 @@ class ConsoleBrowserTests {
         Map<String, Object> image = browser.executeCdpCommand(
                 "Page.captureScreenshot", Map.of("captureBeyondViewport", true, "clip", clip));
         return Base64.getDecoder().decode(String.valueOf(image.get("data")));
-    }
-
-    /** Takes a screenshot for the manual. It replaces the committed one only with {@code -Dregenerate}. */
-    static void illustrate(ChromeDriver browser, String name, int height) throws IOException {
-        browser.executeCdpCommand(
-                "Emulation.setDeviceMetricsOverride",
-                Map.of("width", 1200, "height", height, "deviceScaleFactor", 1, "mobile", false));
-        browser.executeCdpCommand(
-                "Emulation.setEmulatedMedia",
-                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", "light"))));
-        Path folder = Boolean.getBoolean("regenerate") ? Project.file("src/docs/images") : SCREENSHOTS;
-        Files.write(Files.createDirectories(folder).resolve(name + ".png"), browser.getScreenshotAs(OutputType.BYTES));
     }
 }

@@ -765,9 +765,27 @@ class ConsoleIntegrationTests {
                     .asString()
                     .contains("/amountEuros", "1.5")
                     .doesNotContain("amountCents");
-            assertThat(texts(page, "#fix").get(0))
+            assertThat(texts(page, "#fix > .repairs dt")).containsExactly("There is a new version");
+            assertThat(page.getElementById("fix").getTextContent())
                     .contains("seats.yaml", "multiply: 100")
                     .doesNotContain("amountCents", "amountEuros", "@WebhookListener");
+        }
+    }
+
+    @Test
+    void rejectedRepeatOfARecordedEventIsShownAsAnotherDelivery() throws IOException {
+        deploy("tickets", "{ id: tickets, types: [ticket.sold] }");
+        String id = ReceiverClient.newId();
+        deliver("ticket.sold", id, ReceiverClient.data(1, "first"), 201);
+        deliver("ticket.sold", id, ReceiverClient.data(3, "second"), 422);
+        try (WebClient browser = browser()) {
+            HtmlPage page = open(browser, "/console/event?source=" + ReceiverClient.SOURCE + "&id=" + id);
+
+            assertThat(page.asNormalizedText())
+                    .contains("Recorded for tickets", "Another delivery with the same id was rejected")
+                    .doesNotContain("rejected it");
+            HtmlPage rejected = page.getAnchorByText("See the rejected payload").click();
+            assertThat(texts(rejected, ".payload").get(0)).contains("second");
         }
     }
 

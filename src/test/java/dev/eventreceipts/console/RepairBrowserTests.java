@@ -128,13 +128,11 @@ class RepairBrowserTests {
         await().until(() ->
                 !browser.findElements(By.cssSelector(".chart .failures")).isEmpty());
         inspect(consumer + "-overview");
-        illustrate(consumer, "overview");
 
         browser.findElement(By.linkText(title)).click();
         awaitText(destination, cause);
         assertThat(browser.getPageSource()).doesNotContain("8HqZ3vLm0w8HqZ");
         inspect(consumer + "-incident");
-        illustrate(consumer, "failing");
         String incident = browser.getCurrentUrl();
         browser.findElement(By.cssSelector(".cause .quiet a")).click();
         awaitText("attempts failed in " + consumer, destination, cause);
@@ -154,13 +152,6 @@ class RepairBrowserTests {
 
     private static void open(String path) {
         browser.get("http://127.0.0.1:" + running.port() + "/console" + path);
-    }
-
-    /** The manual shows the pages about the listener. */
-    private static void illustrate(String consumer, String name) throws IOException {
-        if (consumer.equals("books")) {
-            ConsoleBrowserTests.illustrate(browser, name, 760);
-        }
     }
 
     /** Checks the accessibility and the width of the page on a phone and on a desktop, and saves screenshots. */

@@ -98,7 +98,7 @@ final class Shop implements AutoCloseable {
         running.client().post("/webhooks/github", headers, body);
     }
 
-    private static String sign(String secret, String text) {
+    static String sign(String secret, String text) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(secret.getBytes(UTF_8), "HmacSHA256"));

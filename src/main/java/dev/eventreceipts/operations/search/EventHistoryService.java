@@ -1,6 +1,7 @@
 package dev.eventreceipts.operations.search;
 
 import dev.eventreceipts.core.cloudevent.EventSummary;
+import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
@@ -42,7 +43,20 @@ public class EventHistoryService {
      * @param rejections only the latest 200
      */
     public record History(
-            EventSummary event, List<RecordedEvent> events, List<StoredReceipt> receipts, List<Rejection> rejections) {}
+            EventSummary event, List<RecordedEvent> events, List<StoredReceipt> receipts, List<Rejection> rejections) {
+
+        /**
+         * Whether the rejected input came when the event was already recorded. A filtered receipt does not count,
+         * because a replay may reject that very delivery.
+         */
+        public boolean isLaterDelivery(Rejection rejection) {
+            return receipts.stream()
+                    .filter(receipt -> receipt.outcome() != EventOutcome.FILTERED)
+                    .filter(receipt ->
+                            rejection.consumer() == null || receipt.consumer().equals(rejection.consumer()))
+                    .anyMatch(receipt -> receipt.recordedAt().isBefore(rejection.firstSeenAt()));
+        }
+    }
 
     /**
      * The history of the event with this source and id.

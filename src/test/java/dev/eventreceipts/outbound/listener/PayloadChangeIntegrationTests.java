@@ -299,7 +299,7 @@ class PayloadChangeIntegrationTests {
 
         try (WebClient browser = Browsers.withoutScripts()) {
             HtmlPage page = shared.open(browser, incident("missing-data-currentPeriodEnd", "pause", type));
-            assertThat(text(page, ".diff .missing")).contains(OLD_PLACE, "currentPeriodEnd is missing here");
+            assertThat(text(page, ".diff .missing")).contains(OLD_PLACE, "missing read as currentPeriodEnd");
         }
     }
 
