@@ -88,8 +88,7 @@ class ProviderTableTests {
     @Test
     void readmeDoesNotOverstateTheNumbers() throws IOException {
         assertThat(Files.readString(Project.file("README.md")))
-                .contains("[more than 100 providers]", "The signatures of more than 80", "the events of more than 40");
-        assertThat(countCompared()).isGreaterThan(40);
+                .contains("[more than 100 providers]", "The signatures of more than 80");
         assertThat(ProviderDefinition.knownProviders()).hasSizeGreaterThan(100);
         assertThat(findProviders(true)).hasSizeGreaterThan(80);
     }
