@@ -27,13 +27,15 @@
  *   <li>{@link dev.eventreceipts.At} specifies where a component of the record is found in the body.
  *   <li>{@link dev.eventreceipts.EventOrder} specifies the order of events with the same key.
  *   <li>{@link dev.eventreceipts.NonRetryableEventException} marks an event as failed, so that it is not retried.
+ *   <li>{@link dev.eventreceipts.RetryLaterException} postpones one event, without counting a failure.
+ *   <li>{@link dev.eventreceipts.RateLimitedException} postpones an event, and reports the listener as unavailable.
  *   <li>{@link dev.eventreceipts.EventHandler} is the alternative to a listener: a bean that handles the events of a
  *       contract file.
  *   <li>{@link dev.eventreceipts.EventInterceptor} is a bean that you implement to set a tenant or a login.
  *   <li>{@link dev.eventreceipts.Receipt} contains the values that a consumer has read from an event.
  *   <li>{@link dev.eventreceipts.TenantSecrets} is a bean that you implement to supply each tenant's secrets.
- *   <li>{@link dev.eventreceipts.EventReceipts} is a bean that you inject to look up receipts and to start an
- *       {@link dev.eventreceipts.Erasure} of personal data.
+ *   <li>{@link dev.eventreceipts.EventReceipts} is a bean that you inject to pass a broker's messages to
+ *       {@code receive}, to look up receipts, and to start an {@link dev.eventreceipts.Erasure} of personal data.
  * </ul>
  *
  * <p>{@link dev.eventreceipts.test} is the test kit. All other packages are internal. Their classes may change in any

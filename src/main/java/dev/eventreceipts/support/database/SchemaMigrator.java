@@ -35,7 +35,7 @@ import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
  * Creates and updates the receiver's tables with Flyway. Their history is separate from the application's. On
- * PostgreSQL, other instances continue to accept deliveries during a migration; {@code CONTRIBUTING.md} says what a
+ * PostgreSQL, other instances continue to accept deliveries during a migration; {@code MAINTAINING.md} says what a
  * migration may do.
  */
 final class SchemaMigrator {

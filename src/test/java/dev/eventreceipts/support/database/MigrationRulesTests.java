@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** New migrations neither block deliveries nor break the previous version. The rules are in CONTRIBUTING.md. */
+/** New migrations neither block deliveries nor break the previous version. The rules are in MAINTAINING.md. */
 class MigrationRulesTests {
 
     private static final Path MIGRATIONS = Project.file("src/main/resources/dev/eventreceipts/support/database");
