@@ -519,11 +519,12 @@ class TopicIntegrationTests {
 
         Response unknown = producer.post("/events", headers, otherId);
         Response malformed = producer.post("/events", headers, Arrays.copyOf(AVRO, 10));
+        String incidents = operator.get("/incidents").text(); // The corrected event will resolve both rejections.
         headers.put("ce-dataschema", "https://example.test/order/1");
         Response recorded = producer.post("/events", headers, AVRO);
 
         assertThat(unknown.line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
-        assertThat(operator.get("/incidents").text()).contains("schema version avro-id 18");
+        assertThat(incidents).contains("schema version avro-id 18");
         assertThat(malformed.line()).isEqualTo("422 contract-update-required data-violates-schema");
         assertThat(malformed.at("/rejection")).isNotEmpty();
         assertThat(recorded.line()).isEqualTo("201 effect-recorded");
