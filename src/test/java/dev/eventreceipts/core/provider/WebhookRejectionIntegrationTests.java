@@ -32,7 +32,7 @@ class WebhookRejectionIntegrationTests extends AbstractWebhookIntegrationTests {
                 .contains("subscriptions@1 does not accept schema version 2025-03-31.basil from stripe");
         assertThat(consolePage("/console/incident?reason=schema-version-not-accepted&consumer=subscriptions@1"
                         + "&producer=stripe&type=customer.subscription.updated&schemaVersion=2025-03-31.basil"))
-                .contains(">missing<", "read as paidUntil", "/data/object/items/data/0/current_period_end");
+                .contains("missing read as paidUntil", "/data/object/items/data/0/current_period_end");
 
         contracts.write(
                 "subscriptions",
