@@ -461,21 +461,16 @@ class ConsoleBrowserTests {
                 .click();
     }
 
-    /** A click may return before the next page is there. */
     private static void awaitText(String selector, String... parts) {
-        await().untilAsserted(() -> assertThat(text(selector)).contains(parts));
+        Browsers.awaitText(browser, selector, parts);
     }
 
     private static String text(String selector) {
-        // in one step, since htmx may replace the element
-        return String.valueOf(
-                browser.executeScript("return document.querySelector(arguments[0])?.innerText", selector));
+        return Browsers.text(browser, selector);
     }
 
     private static void open(String path) {
-        browser.get("http://127.0.0.1:" + running.port() + path);
-        await().until(() ->
-                browser.findElements(By.cssSelector("[hx-trigger=load]")).isEmpty());
+        Browsers.open(browser, running.port(), path);
     }
 
     static byte[] wholePage(ChromeDriver browser) {

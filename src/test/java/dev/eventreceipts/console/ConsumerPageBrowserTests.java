@@ -210,9 +210,7 @@ class ConsumerPageBrowserTests {
     }
 
     private static void open(String path) {
-        browser.get("http://127.0.0.1:" + running.port() + "/console" + path);
-        await().until(() ->
-                browser.findElements(By.cssSelector("[hx-trigger=load]")).isEmpty());
+        Browsers.open(browser, running.port(), "/console" + path);
     }
 
     private static List<String> texts(String selector) {

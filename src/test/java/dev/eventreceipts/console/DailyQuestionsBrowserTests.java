@@ -248,8 +248,6 @@ class DailyQuestionsBrowserTests {
     }
 
     private static String text(String selector) {
-        return String.valueOf(browser.executeScript(
-                "return document.readyState == 'complete' && document.querySelector(arguments[0])?.innerText",
-                selector));
+        return Browsers.text(browser, selector);
     }
 }

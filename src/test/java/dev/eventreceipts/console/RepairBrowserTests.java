@@ -27,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.openqa.selenium.By;
-import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -92,8 +91,7 @@ class RepairBrowserTests {
                 "--event-receipts.targets.crm.idempotent=true");
         browser = Browsers.chromium();
         open("");
-        browser.findElement(By.name("username")).sendKeys("ada", Keys.TAB, "ada-password", Keys.ENTER);
-        awaitText("Signed in as ada");
+        Browsers.signIn(browser, "ada", "ada-password");
     }
 
     @AfterAll
@@ -123,7 +121,7 @@ class RepairBrowserTests {
         String title = "Events of %s are failing".formatted(consumer);
         await().pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
             open("");
-            assertThat(text()).containsPattern("critical\\s+" + title + "\\s+.*\\s+" + EVENTS);
+            assertThat(Browsers.text(browser, "body")).containsPattern("critical\\s+" + title + "\\s+.*\\s+" + EVENTS);
         });
         await().until(() ->
                 !browser.findElements(By.cssSelector(".chart .failures")).isEmpty());
@@ -171,11 +169,6 @@ class RepairBrowserTests {
     }
 
     private static void awaitText(String... parts) {
-        await().untilAsserted(() -> assertThat(text()).contains(parts));
-    }
-
-    private static String text() {
-        return String.valueOf(
-                browser.executeScript("return document.readyState == 'complete' && document.body.innerText"));
+        Browsers.awaitText(browser, "body", parts);
     }
 }

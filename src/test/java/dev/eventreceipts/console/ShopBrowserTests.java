@@ -87,8 +87,7 @@ class ShopBrowserTests {
         placeOrder(4811, 1);
         browser = Browsers.chromium();
         open("");
-        browser.findElement(By.name("username")).sendKeys("ada", Keys.TAB, "ada-password", Keys.ENTER);
-        awaitText("Signed in as ada");
+        Browsers.signIn(browser, "ada", "ada-password");
     }
 
     @AfterAll
@@ -213,9 +212,7 @@ class ShopBrowserTests {
     }
 
     private static void open(String path) {
-        browser.get("http://127.0.0.1:" + running.port() + "/console" + path);
-        await().until(() ->
-                browser.findElements(By.cssSelector("[hx-trigger=load]")).isEmpty());
+        Browsers.open(browser, running.port(), "/console" + path);
     }
 
     private static void reloadUntil(String path, String link) {
@@ -226,9 +223,7 @@ class ShopBrowserTests {
     }
 
     private static void awaitText(String text) {
-        await().untilAsserted(() -> assertThat(browser.executeScript("return document.body?.innerText"))
-                .asString()
-                .contains(text));
+        Browsers.awaitText(browser, "body", text);
     }
 
     private static void takePictures(String name, int height) throws IOException {
