@@ -13,8 +13,8 @@ import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.support.web.Position;
 import dev.eventreceipts.support.web.TextFilter;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,7 +86,12 @@ class PayloadComparison {
             ConsumerContract contract, ValidEvent event, JsonNode before, List<Violation> violations) {
         List<String> codes = violations.stream().map(Violation::code).toList();
         boolean isUnknownVersion = contract.findVersion(event) == null;
-        Set<JsonPointer> pointers = new HashSet<>();
+        Set<JsonPointer> pointers = new LinkedHashSet<>();
+        for (Violation violation : violations) { // Only a violation names the fields of a listener's nested records.
+            if (violation.reason() == Reason.MISSING_DATA_FIELD && violation.location() != null) {
+                pointers.add(JsonPointer.compile(violation.location()));
+            }
+        }
         for (Field field : contract.partFor(event).reads()) {
             JsonPointer pointer = locate(field, contract, event);
             boolean isRejected = codes.contains(Reason.MISSING_DATA_FIELD.code(field.name()))

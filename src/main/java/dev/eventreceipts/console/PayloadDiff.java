@@ -67,11 +67,12 @@ record PayloadDiff(
         }
 
         /**
-         * Whether this line explains the other one, as a missing {@code /customer/id} explains a removed
-         * {@code /customer}.
+         * Whether this line explains the other one. For example, a missing or removed {@code /customer/id} explains an
+         * invalid or removed {@code /customer}.
          */
         private boolean replaces(Line other) {
-            return isUnreadable()
+            boolean isAtLeastAsClear = isUnreadable() || (kind == Kind.REMOVED && other.kind != Kind.MISSING);
+            return isAtLeastAsClear
                     && (other.isUnreadable() || other.kind == Kind.REMOVED)
                     && pointer.startsWith(other.pointer + "/");
         }
@@ -84,6 +85,8 @@ record PayloadDiff(
     /** Compares the payloads, and returns the lines with the most important first. */
     List<Line> compare() {
         Set<JsonPointer> pointers = new LinkedHashSet<>(read.keySet());
+        pointers.addAll(unreadable);
+        violated.stream().filter(pointer -> !now.at(pointer).isMissingNode()).forEach(pointers::add);
         collect(JsonPointer.empty(), pointers);
         List<Line> lines = pointers.stream().map(this::toLine).toList();
         return lines.stream()

@@ -3,6 +3,9 @@ spring:
   application:
     version: "@project.version@"
   web:
+    # The pages are in English. In the browser's locale, they would get other digits, and in Turkish other CSS classes.
+    locale: en_US
+    locale-resolver: fixed
     resources:
       add-mappings: false # static resources belong to the host
   jackson:

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pages as a browser without scripts sees them. */
 class ConsoleIntegrationTests {
@@ -773,6 +774,47 @@ class ConsoleIntegrationTests {
     }
 
     @Test
+    void invalidValueDoesNotSuggestAChangedUnit() throws IOException {
+        deploy("berths", "{ id: berths, types: [berth.booked], reads: [{ field: status, type: number }] }");
+        deliver("berth.booked", ReceiverClient.newId(), ReceiverClient.data(1, "paid"), 422);
+        try (WebClient browser = browser()) {
+            HtmlPage page = incident(browser, "berth.booked", "invalid-data-status", "berths", 1);
+
+            assertThat(texts(page, "#fix > .repairs dt")).containsExactly("A field has a new type or a new value");
+        }
+    }
+
+    /** Turkish lowercases I to a dotless letter, and Persian has its own digits. */
+    @ParameterizedTest
+    @ValueSource(strings = {"tr", "fa-IR"})
+    void pageIsTheSameInEveryLanguageOfTheBrowser(String language) throws IOException {
+        deploy("cabins", "{ id: cabins, types: [cabin.booked], reads: [{ field: deck, type: number }] }");
+        deliver("cabin.booked", ReceiverClient.newId(), ReceiverClient.data(2, "paid"), 422);
+        try (WebClient browser = browser()) {
+            browser.addRequestHeader("Accept-Language", language);
+
+            HtmlPage page = incident(browser, "cabin.booked", "schema-version-not-accepted", "cabins", 2);
+
+            assertThat(texts(page, ".diff .missing .chip")).containsExactly("missing");
+            assertThat(open(browser, "/console").asNormalizedText()).doesNotContainPattern("[\\p{Nd}&&[^0-9]]");
+        }
+    }
+
+    @Test
+    void eventWithoutAnIdIsNotCalledUnreadable() throws IOException {
+        receiver.post("/shop/events", Map.of("Content-Type", "application/cloudevents+json"), """
+                {"specversion":"1.0","source":"urn:checkout:orders","type":"coat.lost","subject":"coat-1"}""");
+        try (WebClient browser = browser()) {
+            HtmlPage list = open(browser, "/console/events?type=coat.lost");
+
+            HtmlPage event = list.getAnchorByText("no id").click();
+
+            assertThat(texts(event, "#event-id")).containsExactly("no id");
+            assertThat(event.getTitleText()).contains("Event without an id");
+        }
+    }
+
+    @Test
     void rejectedRepeatOfARecordedEventIsShownAsAnotherDelivery() throws IOException {
         deploy("tickets", "{ id: tickets, types: [ticket.sold] }");
         String id = ReceiverClient.newId();
@@ -786,6 +828,9 @@ class ConsoleIntegrationTests {
                     .doesNotContain("rejected it");
             HtmlPage rejected = page.getAnchorByText("See the rejected payload").click();
             assertThat(texts(rejected, ".payload").get(0)).contains("second");
+            assertThat(rejected.asNormalizedText())
+                    .contains("This later delivery with the same id was rejected", "The recorded event is unchanged")
+                    .doesNotContain("rejected it");
         }
     }
 

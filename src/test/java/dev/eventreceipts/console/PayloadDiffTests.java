@@ -43,6 +43,9 @@ class PayloadDiffTests {
             {"a":[{"n":1,"m":1}]} | {"a":[{"n":1},{"m":1}]}  |       | /a/1   | REMOVED /a/1/n
             {"a":[[1]]}          | {"a":[[1],[1,1,-1]]}      |       | /a/1/2 | INVALID /a/1/2
             {"a":{"id":1}}       | {"a":"x"}                 | /a/id | /a     | MISSING /a/id, INVALID /a
+            {"a":[1]}            | {"a":[1,2,3]}             |       | /a     | INVALID /a
+            {"a":[]}             | {"a":[{"n":1},{"n":-1}]}  |       | /a/1/n | INVALID /a/1/n
+            {"a":null}           | {"a":{"zip":1}}           |       | /a/zip | INVALID /a/zip
             """)
     void changeHasOneLineThatShowsTheRejectedItem(
             String before, String now, String unreadable, String violated, String expected) {

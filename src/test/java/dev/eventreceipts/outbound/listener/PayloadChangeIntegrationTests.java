@@ -304,6 +304,19 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
+    void missingNestedFieldIsMarkedEvenIfNoEventWasAccepted() throws IOException, GeneralSecurityException {
+        String type = "customer.subscription.resumed";
+        shared.send(subscription(type, "sub_5", BASIL).replace("\"product\"", "\"article\""));
+
+        try (WebClient browser = Browsers.withoutScripts()) {
+            HtmlPage page = shared.open(browser, incident("missing-data-plan.product", "greet", type));
+            assertThat(page.querySelectorAll(".diff .missing th"))
+                    .map(DomNode::getTextContent)
+                    .containsExactly("/data/object/plan/product");
+        }
+    }
+
+    @Test
     void consoleAsksForAListenerForAnUnhandledType() throws IOException, GeneralSecurityException {
         shared.send(subscription(DELETED, "sub_9", BASIL));
 
