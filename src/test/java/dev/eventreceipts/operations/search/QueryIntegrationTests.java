@@ -43,6 +43,7 @@ class QueryIntegrationTests {
     class OnPostgresTests extends Queries {
 
         @Test
+        @Tag("plan")
         void typesReadOnlyTheNewestRejections(
                 @LocalServerPort int port,
                 @ReceiverBean RejectionQueries rejections,
