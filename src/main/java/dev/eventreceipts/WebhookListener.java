@@ -123,14 +123,22 @@ public @interface WebhookListener {
     String dataschema() default "";
 
     /**
-     * Conditions that an event must meet, such as {@code /livemode=true} or {@code subject!=test-*}. Each condition
+     * Conditions that an event must meet, such as {@code /livemode=true} or {@code subject?!=test-*}. Each condition
      * compares the value at a JSON Pointer in the body, or an attribute, with a string. If any condition is not met,
      * the event is recorded as filtered and the method is not called. An event whose version the listener does not
      * accept is rejected before any condition is tested.
      *
+     * <p>A comparison needs its value. If the value is absent, an object or a list, the event is rejected and stored,
+     * unless another condition filters it. A {@code ?} before the operator says that the producer may omit the value,
+     * which then counts as null: {@code /metadata/app?=shop} filters such an event, and {@code /coupon?!=FREE} lets it
+     * pass. {@code =*} and {@code !=*} only test whether a value is present.
+     *
      * <p>If the pointer is one of the places of a top-level component of the method's record, the condition sees that
-     * component's JSON value, wherever it was found. The event is rejected if that component is required and absent, or
-     * has a JSON type that does not fit. No other value is protected: if the producer renames it, it counts as absent.
+     * component's JSON value, wherever it was found. An optional component does not replace the {@code ?}.
+     *
+     * <p>Startup fails for a condition that cannot work, such as {@code /amount>=100} or {@code /status='paid'}. It
+     * also fails if the method for one version of a type has conditions and another has none. Write {@code id=*} for a
+     * version that wants all events.
      *
      * @return the conditions; empty to filter nothing
      */

@@ -128,6 +128,8 @@ class IncidentDiagnosis {
         if (why.reason() == Reason.DATA_VIOLATES_SCHEMA && !why.name().isEmpty()) {
             model.addAttribute("schemaFile", why.name());
         }
+        model.addAttribute("conditions", contract.partFor(event).when())
+                .addAttribute("newVersion", new NewVersionAdvice(contract, event));
         contracts
                 .findDeclaration(contract.id())
                 .ifPresent(declared -> model.addAttribute("fix", Fix.of(declared, event)));

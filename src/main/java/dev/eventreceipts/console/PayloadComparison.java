@@ -87,17 +87,19 @@ class PayloadComparison {
         List<String> codes = violations.stream().map(Violation::code).toList();
         boolean isUnknownVersion = contract.findVersion(event) == null;
         Set<JsonPointer> pointers = new LinkedHashSet<>();
-        for (Violation violation : violations) { // Only a violation names the fields of a listener's nested records.
+        // Only a violation names the place of a condition, or a field of a listener's nested record.
+        for (Violation violation : violations) {
             if (violation.reason() == Reason.MISSING_DATA_FIELD && violation.location() != null) {
                 pointers.add(JsonPointer.compile(violation.location()));
             }
         }
         for (Field field : contract.partFor(event).reads()) {
             JsonPointer pointer = locate(field, contract, event);
-            boolean isRejected = codes.contains(Reason.MISSING_DATA_FIELD.code(field.name()))
-                    || codes.contains(Reason.INVALID_DATA_FIELD.code(field.name()));
             JsonNode value = event.json().at(pointer);
             boolean hasValue = !value.isMissingNode() && field.type().includes(value);
+            // A condition may miss an attribute that has the name of a field.
+            boolean isRejected = (codes.contains(Reason.MISSING_DATA_FIELD.code(field.name())) && !hasValue)
+                    || codes.contains(Reason.INVALID_DATA_FIELD.code(field.name()));
             // An optional field counts too if it is gone, because its default would hide a rename.
             boolean isGone = value.isMissingNode() && !before.at(pointer).isMissingNode();
             if (isRejected || isGone || (isUnknownVersion && field.defaultValue() == null && !hasValue)) {

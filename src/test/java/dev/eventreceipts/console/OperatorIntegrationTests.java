@@ -201,7 +201,7 @@ class OperatorIntegrationTests {
         deliverNew("fee.due", "1");
 
         Map.of(
-                        yaml + "when: [/live=true]",
+                        yaml + "when: [/live?=true]",
                         "would be filtered",
                         yaml + "reads: [{ field: total, type: number }]",
                         "would be rejected",

@@ -109,6 +109,8 @@ class ShopBrowserTests {
         assertThat(browser.findElements(By.cssSelector(".diff .chip")))
                 .map(WebElement::getText)
                 .containsExactly("missing", "new", "changed");
+        awaitText("""
+                (id = "ship-orders", from = "checkout", type = "com.acme.checkout.order.placed", versions = "2")""");
         takePictures("rejected", 1070);
     }
 

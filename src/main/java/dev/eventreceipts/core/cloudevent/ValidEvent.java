@@ -84,6 +84,7 @@ public record ValidEvent(
     /** An attribute or extension as a string; null if the event has none of this name. */
     public @Nullable String attribute(String name) {
         return switch (name) {
+            case "specversion" -> "1.0";
             case "id" -> id;
             case "source" -> source;
             case "type" -> type;

@@ -296,6 +296,11 @@ public record AcceptedVersion(
         return adapter(field.name()).map(Adapter::pointer).orElseGet(() -> field.placeIn(data));
     }
 
+    /** All locations at which data of this version may have a field. */
+    List<JsonPointer> placesOf(Field field) {
+        return adapter(field.name()).map(Adapter::pointer).map(List::of).orElseGet(field::places);
+    }
+
     /** The version as error messages show it, such as {@code 2 (2026-05-01)}. */
     String label() {
         if (name == null) {

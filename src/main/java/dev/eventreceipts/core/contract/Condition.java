@@ -7,35 +7,89 @@ import dev.eventreceipts.core.schema.JsonValues;
 import java.math.BigDecimal;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import org.springframework.util.PatternMatchUtils;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One line of a contract's {@code when}, such as {@code /livemode=true} or {@code subject!=test-*}.
+ * One line of a contract's {@code when}, such as {@code /livemode=true} or {@code subject?!=test-*}.
  *
  * @param place a JSON Pointer into the data, or the name of an attribute
- * @param isNegated whether the value must differ. An absent value differs from every string
+ * @param isOptional whether a {@code ?} before the operator says that the producer may omit the value
+ * @param isNegated whether the value must differ. Null differs from every string
  * @param pattern the value as a string; {@code *} stands for any characters
  */
-public record Condition(String place, boolean isNegated, String pattern) {
+public record Condition(String place, boolean isOptional, boolean isNegated, String pattern) {
 
-    /** A JSON Pointer or an attribute, then {@code =} or {@code !=} but not {@code ==}, then the pattern. */
+    static final String ADVICE_ON_ALTERNATIVES =
+            "To accept one of several values, test them with an if in the listener or the service";
+
+    /**
+     * A JSON Pointer or an attribute, an optional {@code ?}, {@code =} or {@code !=} but not {@code ==}, and a value.
+     */
     private static final Pattern SYNTAX =
-            Pattern.compile("(?<place>/[^=]*?|[a-z0-9]+)\\s*(?<not>!?)=(?!=)\\s*(?<pattern>.*)");
+            Pattern.compile("(?<place>/[^=]*?|[a-z0-9]+)\\s*(?<optional>\\?\\s*)?(?<not>!?)=(?!=)\\s*(?<pattern>.*)");
+
+    private static final Pattern RANGE = Pattern.compile("[^=]*[<>][\\s?]*=.*");
+
+    private static final Pattern QUOTED = Pattern.compile("(['\"]).*\\1");
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?([eE][+-]?\\d{1,9})?");
 
-    /** @throws InvalidContractException if the text is not a condition */
+    /**
+     * @throws InvalidContractException if the text is not a condition, or uses the syntax of another language, which
+     *     would count as part of the place or the value
+     */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static Condition parse(String text) {
+        refuseIf(
+                RANGE.matcher(text).matches(),
+                "cannot compare with >= or <=. Test a range with an if in the listener or the service");
+        refuseIf(text.contains(" && "), "cannot contain &&. List each condition separately; all of them must hold");
+        refuseIf(text.contains(" || "), "cannot contain ||. " + ADVICE_ON_ALTERNATIVES);
         Matcher parts = SYNTAX.matcher(text.strip());
-        ContractChecks.require(
-                parts.matches(),
-                "",
-                "must compare a JSON Pointer or an attribute with a value, as in /livemode=true or subject!=test");
-        return new Condition(parts.group("place"), !parts.group("not").isEmpty(), parts.group("pattern"));
+        refuseIf(
+                !parts.matches() || parts.group("place").endsWith("!"),
+                "must compare a JSON Pointer or an attribute with a value, as in /livemode=true or subject?!=test."
+                        + " The operators are =, !=, ?= and ?!=");
+        String place = parts.group("place");
+        String pattern = parts.group("pattern");
+        refuseIf(
+                QUOTED.matcher(pattern).matches(),
+                "has the quoted value %s, whose quotes would be compared too. Write it without quotes"
+                        .formatted(pattern));
+        refuseIf(
+                pattern.equals("null"),
+                "cannot compare with null. Write %1$s!=* for a value that is null or absent, and %1$s=* for any other"
+                        .formatted(place));
+        return new Condition(
+                place, parts.group("optional") != null, !parts.group("not").isEmpty(), pattern);
+    }
+
+    private static void refuseIf(boolean isWrong, String problem) {
+        ContractChecks.require(!isWrong, "", problem);
+    }
+
+    /** This condition with a {@code ?} before its operator. */
+    Condition asOptional() {
+        return new Condition(place, true, isNegated, pattern);
+    }
+
+    /** Whether both conditions demand one exact value each, and no value can be both. Their places are not compared. */
+    boolean excludes(Condition other) {
+        if (!demandsExactValue() || !other.demandsExactValue()) {
+            return false;
+        }
+        if (readsData()
+                && NUMBER.matcher(pattern).matches()
+                && NUMBER.matcher(other.pattern).matches()) {
+            return new BigDecimal(pattern).compareTo(new BigDecimal(other.pattern)) != 0;
+        }
+        return !pattern.equals(other.pattern);
+    }
+
+    private boolean demandsExactValue() {
+        return !isNegated && !pattern.contains("*");
     }
 
     /** Whether this condition looks at this place of the data, or at something below it. */
@@ -52,12 +106,19 @@ public record Condition(String place, boolean isNegated, String pattern) {
         return pattern.equals("*");
     }
 
-    /** Tests the value of an attribute, which is null if the event lacks the attribute. */
-    boolean holdsFor(@Nullable String value) {
-        return PatternMatchUtils.simpleMatch(pattern, value) != isNegated;
+    /** Whether this condition can decide about a value. A comparison without {@code ?} needs a plain value or null. */
+    boolean canTest(JsonNode value) {
+        return isComparable(value) || isOptional || testsPresence();
     }
 
-    /** Tests a value of the data. Null counts as absent. An object or a list is present, but equals no string. */
+    static boolean isComparable(JsonNode value) {
+        return !value.isMissingNode() && !value.isContainer();
+    }
+
+    /**
+     * Tests a value that this condition {@linkplain #canTest can test}. An absent value counts as null, which equals no
+     * string. An object or a list is present, but equals no string either.
+     */
     boolean holdsFor(JsonNode value) {
         if (value.isContainer()) {
             return testsPresence() != isNegated;
@@ -65,7 +126,8 @@ public record Condition(String place, boolean isNegated, String pattern) {
         if (value.isNumber()) {
             return matches(value) != isNegated;
         }
-        return holdsFor(value.isString() || value.isBoolean() ? value.asString() : null);
+        String text = value.isString() || value.isBoolean() ? value.asString() : null;
+        return PatternMatchUtils.simpleMatch(pattern, text) != isNegated;
     }
 
     /** Compares a number by its value, so that 1.50 from one version equals 1.5 from the adapter of another. */
@@ -82,6 +144,6 @@ public record Condition(String place, boolean isNegated, String pattern) {
     @JsonValue
     @Override
     public String toString() {
-        return place + (isNegated ? "!=" : "=") + pattern;
+        return place + (isOptional ? "?" : "") + (isNegated ? "!=" : "=") + pattern;
     }
 }

@@ -50,6 +50,7 @@ public record ConsumerContract(
         from = ContractChecks.copyOf("/from", from);
         parts = List.copyOf(parts);
         ContractChecks.require(resultVersion > 0, "/result-version", "must be a whole number from 1");
+        parts.forEach(ContractPart::checkConditions);
         if (order != null) {
             parts.forEach(part -> order.check(part.reads()));
         }
@@ -221,6 +222,26 @@ public record ConsumerContract(
      */
     public boolean splitsVersionsWith(ConsumerContract other) {
         return sharesEventsWith(other) && findCommonTypes(other).anyMatch(type -> !hasCommonVersion(other, type));
+    }
+
+    /**
+     * Finds a {@code when} that one of two documents or methods has, and that the other lacks for another version of
+     * the same type. That version would get the events that the condition is meant to filter.
+     *
+     * @param other has one part, like this contract
+     * @return the problem and its fix, to follow the word "when"; empty if there is no such condition
+     */
+    public Optional<String> findForgottenWhen(ConsumerContract other) {
+        ContractPart own = parts.get(0);
+        ContractPart others = other.parts.get(0);
+        if (own.when().isEmpty() == others.when().isEmpty() || !sharesEventsWith(other)) {
+            return Optional.empty();
+        }
+        ContractPart without = own.when().isEmpty() ? own : others;
+        ContractPart with = own.when().isEmpty() ? others : own;
+        return Optional.of(
+                "is missing for %s, although another version has %s. Add these conditions, adapted to this version's payload, or write the condition id=* if this version wants all events"
+                        .formatted(without.describeEvents(), with.when()));
     }
 
     private Stream<String> findCommonTypes(ConsumerContract other) {

@@ -83,6 +83,9 @@ record ContractDocument(
                     "%s overlap with %s of an earlier document. Give the documents different types or versions; a different when or dataschema is not enough"
                             .formatted(other.describeEvents(), one.describeEvents()));
         }
+        earlier.findForgottenWhen(later).ifPresent(problem -> {
+            throw new InvalidContractException("/when", problem);
+        });
         Ordering order = later.order();
         ContractChecks.require(
                 order == null || one.readsField(order.key()) == other.readsField(order.key()),

@@ -4,11 +4,10 @@ import dev.eventreceipts.core.cloudevent.AvroData;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
-import dev.eventreceipts.core.contract.ContractPart.FieldReference;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
-import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -16,7 +15,8 @@ import tools.jackson.databind.JsonNode;
  *
  * <p>The version is checked before the {@code when} conditions, because a value may mean something else in an unknown
  * version. An event that fails either check is not validated any further. Otherwise every violation is listed:
- * {@code dataschema}, then the fields in the order of the contract, then those of the JSON Schema.
+ * {@code dataschema}, then the conditions that lack their values, then the fields in the order of the contract, then
+ * those of the JSON Schema.
  */
 final class ContractEvaluator {
 
@@ -70,14 +70,29 @@ final class ContractEvaluator {
         if (data == null) {
             return reject(accepted.avroMismatch());
         }
-        Verdict ofConditions = testConditions(conditions, accepted, data);
-        if (ofConditions != null) {
-            return ofConditions;
+        var evaluator = new ConditionEvaluator(
+                contract.id(),
+                part,
+                accepted,
+                event,
+                data,
+                field -> newProjection(accepted, data).readValue(field, event));
+        List<Violation> ofConditions = new ArrayList<>();
+        for (Condition condition : conditions) {
+            ConditionEvaluator.Result result = evaluator.test(condition);
+            if (result.filters()) {
+                return accepted.contradicts(event.dataschema())
+                        ? reject(accepted.dataschemaMismatch(contract.id()))
+                        : filter(accepted, condition);
+            }
+            if (result.violation() != null) {
+                ofConditions.add(result.violation());
+            }
         }
         if (incompatibility != null) {
             return reject(incompatibility);
         }
-        return newProjection(accepted, data).build(event);
+        return newProjection(accepted, data).build(event, ofConditions);
     }
 
     @Nullable
@@ -88,66 +103,6 @@ final class ContractEvaluator {
     /** Whether the contract needs values from Avro data, but has no schema to decode this version. */
     private boolean lacksAvroSchema(AcceptedVersion accepted) {
         return AvroData.isAvro(event.datacontenttype()) && accepted.avro() == null && part.readsData();
-    }
-
-    /**
-     * Filters the event if it fails a condition, and otherwise rejects it if a condition cannot read its data.
-     *
-     * @return null if neither applies. A condition on a field that violates the contract is not tested, because that
-     *     field rejects the event afterwards
-     */
-    private @Nullable Verdict testConditions(List<Condition> conditions, AcceptedVersion accepted, JsonNode data) {
-        Verdict unreadable = null;
-        for (Condition condition : conditions) {
-            FieldReference read = condition.readsData() ? part.findField(condition.place()) : null;
-            Violation violation = findUnmetNeed(condition, read, accepted, data);
-            if (violation == null && fails(condition, read, accepted, data)) {
-                return accepted.contradicts(event.dataschema())
-                        ? reject(accepted.dataschemaMismatch(contract.id()))
-                        : filter(accepted, condition);
-            }
-            if (violation != null && unreadable == null) {
-                unreadable = reject(violation);
-            }
-        }
-        return unreadable;
-    }
-
-    /** Checks that the data has a form in which the condition can look for its value; null if it has. */
-    private @Nullable Violation findUnmetNeed(
-            Condition condition, @Nullable FieldReference read, AcceptedVersion accepted, JsonNode data) {
-        if (!condition.readsData()) {
-            return null;
-        }
-        JsonPointer pointer = read == null
-                ? JsonPointer.compile(condition.place())
-                : accepted.placeOf(read.field(), data).append(read.member());
-        String need = DataForm.findUnmetNeed(event, data, pointer);
-        if (need == null) {
-            return null;
-        }
-        String detail = "%s has the condition %s, which %s.".formatted(contract.id(), condition, need);
-        return new Violation(Reason.MISSING_DATA_FIELD, condition.place().substring(1), detail);
-    }
-
-    /** Tests a condition. If it refers to a field that the consumer reads, it sees the same value as the consumer. */
-    private boolean fails(Condition condition, @Nullable FieldReference read, AcceptedVersion accepted, JsonNode data) {
-        if (!condition.readsData()) {
-            return !condition.holdsFor(event.attribute(condition.place()));
-        }
-        if (read == null) {
-            return !condition.holdsFor(data.at(condition.place()));
-        }
-        JsonNode given = data.at(accepted.placeOf(read.field(), data));
-        if (given.isMissingNode() && condition.testsPresence()) {
-            return !condition.holdsFor(given); // A default does not make a field present.
-        }
-        JsonNode value = newProjection(accepted, data).readValue(read.field(), event);
-        if (value == null) {
-            // A producer may send null in the events that a condition is meant to filter, even for a required field.
-            return given.isNull() && !condition.holdsFor(given);
-        }
-        return !condition.holdsFor(value.at(read.member()));
     }
 
     private ProjectionBuilder newProjection(AcceptedVersion accepted, JsonNode data) {

@@ -9,7 +9,6 @@ import dev.eventreceipts.core.schema.JsonValues;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonPointer;
@@ -123,10 +122,14 @@ public record ContractPart(
      * version, or lie below such a place. The longest place wins. If two fields have the same place, because a version
      * has swapped them, a field's own pointers win over those of adapters.
      *
-     * @return null if the consumer reads no field there
+     * @return null if the consumer reads no field there, or if the condition tests an attribute
      */
     @Nullable
-    FieldReference findField(String pointer) {
+    FieldReference findField(Condition condition) {
+        if (!condition.readsData()) {
+            return null;
+        }
+        String pointer = condition.place();
         Map<String, Field> byPlace = listFieldsByPlace();
         for (JsonPointer place = JsonPointer.compile(pointer); place != null; place = place.head()) {
             Field field = byPlace.get(place.toString());
@@ -164,15 +167,33 @@ public record ContractPart(
         return field.type().hasMembers() && field.pointer().toString().startsWith(place + "/");
     }
 
-    /** The first condition that compares a field's value, or a member of it; empty if there is none. */
-    Optional<Condition> findComparisonOf(Field field) {
-        return when.stream()
-                .filter(condition -> condition.readsData() && !condition.testsPresence())
-                .filter(condition -> {
-                    FieldReference compared = findField(condition.place());
-                    return compared != null && compared.field().equals(field);
-                })
-                .findFirst();
+    /** @throws InvalidContractException if no event can meet the conditions */
+    void checkConditions() {
+        for (int i = 0; i < when.size(); i++) {
+            Condition condition = when.get(i);
+            for (Condition earlier : when.subList(0, i)) {
+                ContractChecks.require(
+                        !condition.excludes(earlier) || !haveSamePlace(earlier, condition),
+                        "/when/" + i,
+                        "has both %s and %s, which no event can meet, because all conditions must hold. %s"
+                                .formatted(earlier, condition, Condition.ADVICE_ON_ALTERNATIVES));
+            }
+            FieldReference read = findField(condition);
+            if (read != null && !condition.isNegated()) {
+                List<JsonNode> values = read.field().values();
+                ContractChecks.require(
+                        values.isEmpty()
+                                || values.stream().anyMatch(value -> condition.holdsFor(value.at(read.member()))),
+                        "/when/" + i,
+                        "has %s, which matches none of the values %s of the field %s. Compare with one of them, or add the value to the field"
+                                .formatted(condition, values, read.field().name()));
+            }
+        }
+    }
+
+    private boolean haveSamePlace(Condition one, Condition other) {
+        FieldReference read = findField(one);
+        return read == null ? one.place().equals(other.place()) : read.equals(findField(other));
     }
 
     /** Whether this part looks at an event's data: for a field, a {@code when} condition or a JSON Schema. */

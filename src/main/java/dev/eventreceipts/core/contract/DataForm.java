@@ -6,8 +6,9 @@ import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Tells an absent value from data in which no value can be found. Only an absent value may get a default or fail a
- * condition. For example, JSON that was serialized twice is a string without members, but its text has all the values.
+ * Tells an absent value from data in which no value can be found. Only an absent value may get a default, or count as
+ * null for a condition with {@code ?}. For example, JSON that was serialized twice is a string without members, but its
+ * text has all the values.
  */
 final class DataForm {
 

@@ -44,12 +44,14 @@ final class ProjectionBuilder {
         this.data = data;
     }
 
-    Verdict build(ValidEvent event) {
+    /** @param ofConditions the violations of those conditions that could not be tested */
+    Verdict build(ValidEvent event, List<Violation> ofConditions) {
         String consumer = contract.id();
         if (accepted.contradicts(event.dataschema())) {
             violations.add(accepted.dataschemaMismatch(consumer));
         }
 
+        ofConditions.forEach(this::report);
         part.reads().forEach(field -> read(field, event));
         if (accepted.schema() != null) {
             violations.addAll(accepted.schema().violations(data, consumer, accepted.label()));
@@ -186,30 +188,25 @@ final class ProjectionBuilder {
     private void readDefault(Field field, JsonPointer pointer) {
         JsonNode value = field.defaultFor(version);
         if (value == null) {
-            reject(
-                    Reason.MISSING_DATA_FIELD,
-                    field,
-                    pointer,
-                    "is absent and has no default" + adviseOnCondition(field));
+            reject(Reason.MISSING_DATA_FIELD, field, pointer, "is absent and has no default");
         } else {
             fields.put(field.name(), new Found(value, pointer));
             defaults.add(field.name());
         }
     }
 
-    /** Warns against the repair that would make a condition on this field filter all events; empty if there is none. */
-    private String adviseOnCondition(Field field) {
-        String advice =
-                ". The condition %s needs this field. If the producer has renamed or moved it, add its new place:"
-                        + " in a contract file with an adapter or other-pointers, and in a listener beside the old place in"
-                        + " @At. Make the field optional only if the producer omits it on purpose";
-        return part.findComparisonOf(field).map(advice::formatted).orElse("");
-    }
-
     private void reject(Reason reason, Field field, JsonPointer pointer, String problem) {
         String place = pointer.matches() ? "the whole data" : pointer.toString();
-        violations.add(
-                new Violation(reason, field.name(), "%s reads %s, which %s.".formatted(contract.id(), place, problem)));
+        report(new Violation(reason, field.name(), "%s reads %s, which %s.".formatted(contract.id(), place, problem)));
+    }
+
+    /** Adds a violation, unless a condition has already reported the same value. */
+    private void report(Violation violation) {
+        if (violations.stream()
+                .noneMatch(each ->
+                        each.reason() == violation.reason() && each.name().equals(violation.name()))) {
+            violations.add(violation);
+        }
     }
 
     /** The adapters and defaults that were applied, as JSON for the receipt; null if there are none. */

@@ -80,6 +80,9 @@ final class Listener implements Handler {
                     "Methods with one id are one consumer, so only their type, versions, dataschema and when may differ. Give both the same "
                             + attribute + ".");
         }
+        one.findForgottenWhen(other).ifPresent(problem -> {
+            throw new InvalidSetupException(both + "but the attribute when " + problem + ".");
+        });
         Ordering order = one.order();
         if (order != null
                 && first.part().readsField(order.key()) != second.part().readsField(order.key())) {

@@ -107,6 +107,9 @@ final class ListenerMethod {
 
     /** Translates a place in a contract, such as {@code /order/by}, to the annotation's attribute. */
     private static String findAttribute(String place) {
+        if (place.startsWith("/when")) {
+            return "when";
+        }
         return switch (place.substring(place.lastIndexOf('/') + 1)) {
             case "by" -> "orderBy";
             case "key" -> "key";

@@ -34,8 +34,11 @@ public enum ProblemType {
     SCHEMA_VERSION_NOT_ACCEPTED(422, "The consumer does not accept the schema version"),
     /** Correct {@code dataschema} in the contract or in the event. */
     DATASCHEMA_MISMATCH(422, "The dataschema is not the one that the contract declares"),
-    /** Name the field's new location in the listener or the contract, or make the field optional. */
-    MISSING_DATA_FIELD(422, "A field that the consumer reads is missing"),
+    /**
+     * Name the field's new location in the listener or the contract, or make the field optional. If a condition needs
+     * the value or the attribute, follow the advice in the detail.
+     */
+    MISSING_DATA_FIELD(422, "A value that the consumer needs is missing"),
     /** Correct the field's type or its allowed values, or ask the producer to correct the event. */
     INVALID_DATA_FIELD(422, "A field does not match the contract"),
     /** Correct the schema file that the message names, or ask the producer to correct the event. */

@@ -64,21 +64,34 @@ public class ChangePropertyTests {
     }
 
     @Test
-    void unreadableRequiredFieldRejectsTheEventUnlessSomethingElseFiltersIt() {
+    void unreadableRequiredFieldOrComparedValueRejectsTheEventUnlessSomethingElseFiltersIt() {
+        for (int i = 0; i < CASES; i++) {
+            var change = new GeneratedChange(random);
+            GeneratedField field = random.nextInt(3) == 0 ? change.unread : change.fields.get(0);
+            if (field.isNeeded()) {
+                field.damage();
+                assertRejectedUnlessSomethingElseFilters(change, field, 1 + i % 2);
+            }
+        }
+    }
+
+    @Test
+    void conditionThatIsCopiedToTheSecondDocumentDoesNotGuessAMovedValue() {
         for (int i = 0; i < CASES / 2; i++) {
             var change = new GeneratedChange(random);
-            GeneratedField field = change.fields.get(0);
-            if (!field.isRequired()) {
-                continue;
+            if (change.copyConditions()) {
+                assertRejectedUnlessSomethingElseFilters(change, change.unread, 2);
             }
-            field.damage();
+        }
+    }
 
-            if (change.contract().verdict(change.event(1 + i % 2)) instanceof Verdict.Accepted accepted) {
-                assertThat(accepted.isFiltered()).as(describe(change)).isTrue();
-                assertThat(change.conditions.get(accepted.filteredBy()))
-                        .as(describe(change))
-                        .isNotSameAs(field);
-            }
+    private static void assertRejectedUnlessSomethingElseFilters(
+            GeneratedChange change, GeneratedField field, int version) {
+        if (change.contract().verdict(change.event(version)) instanceof Verdict.Accepted accepted) {
+            assertThat(accepted.isFiltered()).as(describe(change)).isTrue();
+            assertThat(change.findNeededValue(accepted.filteredBy()))
+                    .as(describe(change))
+                    .isNotSameAs(field);
         }
     }
 

@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,7 +65,7 @@ final class GeneratedChange {
             new Kind("status", "string", List.of("\"paid\"", "\"void\""), List.of("=paid", "!=void", "=p*")),
             new Kind("mode", "any", List.of("\"live\"", "\"test\""), List.of("=live", "!=test")),
             new Kind("cents", "integer", List.of("150", "150.0", "7", "2e2"), List.of("=150", "!=200", "=2*0")),
-            new Kind("weight", "number", List.of("1.50", "1.5", "20"), List.of("=1.50", "!=1.5", "=20")),
+            new Kind("weight", "number", List.of("1.50", "1.5", "20"), List.of("=1.50", "!=1.5", "!=20")),
             new Kind("urgent", "boolean", List.of("true", "false"), List.of("=true", "!=true")),
             new Kind(
                     "customer",
@@ -84,9 +85,9 @@ final class GeneratedChange {
         private boolean usesOtherPointers;
         private JsonNode value;
 
-        private GeneratedField(Kind kind) {
+        private GeneratedField(Kind kind, String prefix) {
             this.kind = kind;
-            this.pointer = pick("/", "/", "/details/") + kind.name();
+            this.pointer = prefix + kind.name();
             this.newPointer = pick(pointer, "/new_" + kind.name(), "/moved/" + kind.name());
             this.defaultValue = pick(null, null, NullNode.getInstance(), validValue());
             this.isRespelled = validValue().isString() && random.nextBoolean();
@@ -108,13 +109,23 @@ final class GeneratedChange {
             return JsonValues.parse(kind.type().equals("boolean") ? "0" : "true");
         }
 
-        boolean isRequired() {
-            return defaultValue == null;
+        /** Whether an event without this value must not reach the consumer. */
+        boolean isNeeded() {
+            boolean isRequired = fields.contains(this) && defaultValue == null;
+            boolean hasDefault = fields.contains(this) && defaultValue != null && !defaultValue.isNull();
+            return isRequired || (!hasDefault && conditions.containsValue(this));
         }
 
         /** Makes the value absent, or gives it another type. The contract has no repair for that. */
         void damage() {
-            value = pick(MissingNode.getInstance(), invalidValue());
+            List<JsonNode> damaged = new ArrayList<>(List.of(MissingNode.getInstance()));
+            if (fields.contains(this) || kind.type().equals("object")) {
+                damaged.add(invalidValue());
+            }
+            if (conditions.containsValue(this)) { // A plain value becomes an object, and an object loses its member.
+                damaged.add(object().set("wrapped", validValue()));
+            }
+            value = pick(damaged.toArray(JsonNode[]::new));
         }
 
         private JsonNode newValue() {
@@ -164,9 +175,13 @@ final class GeneratedChange {
     private final boolean hasSince;
     private final boolean keepsStaleValues;
     private final @Nullable ObjectNode order;
+    private boolean copiesConditions;
     final List<GeneratedField> fields = new ArrayList<>();
 
-    /** Each condition, with the field whose value it compares. A test for presence compares none. */
+    /** A value that only a condition looks at. It moves only if a second document can adapt that condition. */
+    final GeneratedField unread;
+
+    /** Each condition, with the value that it needs. A test for presence and a comparison with {@code ?} need none. */
     final Map<String, @Nullable GeneratedField> conditions = new LinkedHashMap<>();
 
     GeneratedChange(Random random) {
@@ -177,10 +192,15 @@ final class GeneratedChange {
         this.keepsStaleValues = random.nextBoolean();
         List<Kind> kinds = new ArrayList<>(KINDS);
         Collections.shuffle(kinds, random);
-        kinds.subList(0, 2 + random.nextInt(3)).forEach(kind -> fields.add(new GeneratedField(kind)));
+        kinds.subList(0, 2 + random.nextInt(3))
+                .forEach(kind -> fields.add(new GeneratedField(kind, pick("/", "/", "/details/"))));
         choosePlaces();
         for (int i = random.nextInt(3); i > 0; i--) {
             addCondition(fields.get(random.nextInt(fields.size())));
+        }
+        this.unread = new GeneratedField(kinds.get(kinds.size() - 1), pick("/unread_", "/unread/deep/"));
+        if (random.nextBoolean()) {
+            addCondition(unread, unread.pointer);
         }
         this.order = random.nextBoolean() ? chooseOrder() : null;
     }
@@ -208,10 +228,36 @@ final class GeneratedChange {
         boolean isNewPlaceDeclared = field.usesOtherPointers || !hasTwoDocuments;
         String place =
                 isNewPlaceUnambiguous && isNewPlaceDeclared ? pick(field.pointer, field.newPointer) : field.pointer;
+        addCondition(field, place);
+    }
+
+    private void addCondition(GeneratedField field, String place) {
         String comparison = random.nextInt(4) == 0
                 ? pick("=*", "!=*")
                 : pick(field.kind.comparisons().toArray(String[]::new));
-        conditions.put(place + comparison, comparison.endsWith("=*") ? null : field);
+        if (comparison.endsWith("=*")) {
+            conditions.put(place + comparison, null);
+        } else if (random.nextInt(4) == 0) {
+            conditions.put(place + comparison.replaceFirst("!?=", "?$0"), null);
+        } else {
+            conditions.put(place + comparison, field);
+        }
+    }
+
+    /** The value that a condition of either document needs; null if it needs none. */
+    @Nullable
+    GeneratedField findNeededValue(String condition) {
+        return conditions.get(condition.replace("/renamed", "/unread"));
+    }
+
+    /** Lets the second document repeat the conditions of the first. Returns whether one then lacks its value. */
+    boolean copyConditions() {
+        copiesConditions = true;
+        return hasTwoDocuments && unread.isNeeded();
+    }
+
+    private String moveUnread(String text) {
+        return hasTwoDocuments ? text.replace("/unread", "/renamed") : text;
     }
 
     private ObjectNode chooseOrder() {
@@ -243,7 +289,8 @@ final class GeneratedChange {
     private ObjectNode document(String type, int... versions) {
         ObjectNode document = object().put("id", "books").put("deliver-to", "billing");
         document.putArray("types").add(type);
-        conditions.keySet().forEach(document.putArray("when")::add);
+        boolean isAdapted = Arrays.equals(versions, new int[] {2}) && !copiesConditions;
+        conditions.keySet().forEach(each -> document.withArray("when").add(isAdapted ? moveUnread(each) : each));
         for (int version : versions) {
             document.withArray("accepts").add(entry(version));
         }
@@ -304,6 +351,7 @@ final class GeneratedChange {
                 put(data, field.pointer, field.value);
             }
         }
+        put(data, version == 2 ? moveUnread(unread.pointer) : unread.pointer, unread.value);
         if (version == 2 && keepsStaleValues) {
             fields.stream().filter(this::isOldPlaceFree).forEach(field -> addStaleValue(data, field));
         }

@@ -229,12 +229,12 @@ class VerdictTests {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             /live=true             | 1 | {"live":true,"a":"x"}  | delivered
             /live=true             | 1 | {"live":false}         | filtered
-            /live=true             | 1 | {}                     | filtered
+            /live=true             | 1 | {}                     | rejected
             /live=true             | 1 | {"live":true}          | rejected
             /live=true             | 2 | {"live":false}         | rejected
             subject=*              | 2 | {"a":"x"}              | rejected
             /live=true             | 2 | {"a":"x"}              | rejected
-            /test != true          | 1 | {"a":"x"}              | delivered
+            /test ?!= true         | 1 | {"a":"x"}              | delivered
             /test!=true            | 1 | {"test":true}          | filtered
             /a=refs/tags/*         | 1 | {"a":"refs/tags/v1"}   | delivered
             source=urn:checkout:*  | 1 | {"a":"x"}              | delivered
@@ -264,11 +264,11 @@ class VerdictTests {
             reads: [{ field: a, type: string, default: x }]  | "{}"  | serialized its JSON twice.
             reads: [{ field: a, type: object, pointer: '' }] | "{}"  | serialized its JSON twice.
             when: [/a/status=paid]                           | {"a":"{}"} | serialized its JSON twice.
-            when: [/a/status=paid]                           | {"a":"id"} | filtered
+            when: [/a/status=paid]                           | {"a":"id"} | will then be filtered.
             when: [/status=paid]                             | null  | filtered
-            when: [/status=paid]                             | ``    | filtered
+            when: [/status=paid]                             | ``    | will then be filtered.
             when: [/0/status=paid]                           | []    | filtered
-            when: [/status=paid, subject=a]                  | "{}"  | filtered
+            when: [/status=paid, subject?=a]                 | "{}"  | filtered
             when: [/0=a]                                     | ["a"] | accepted
             when: [type=paid]                                | "{}"  | accepted
             reads: [{ field: a, type: string, pointer: '' }] | "{}"  | accepted
@@ -319,7 +319,7 @@ class VerdictTests {
             /status=paid, /mode=test    | 1 | {}                                         | filtered
             /customer/country=FR        | 2 | {"state":"PAID","buyer":{"country":"FR"}}  | accepted
             /customer/country=DE        | 2 | {"state":"PAID"}                           | accepted
-            /customer/country=DE        | 2 | {"state":"PAID","buyer":{"land":"DE"}}     | filtered
+            /customer/country=DE        | 2 | {"state":"PAID","buyer":{"land":"DE"}}     | missing-data-customer/country
             /customer/country=DE        | 2 | {"state":"PAID","buyer":"DE"}              | invalid-data-customer
             /state/code=CA              | 1 | {"status":"paid","state":{"code":"CA"}}    | accepted
             /status=*                   | 2 | {"state":"PAID"}                           | accepted
@@ -328,7 +328,7 @@ class VerdictTests {
             /mode!=*                    | 1 | {"status":"paid"}                          | accepted
             /customer=*                 | 2 | {"state":"PAID","buyer":{}}                | accepted
             /lines!=*                   | 1 | {"status":"paid","lines":[]}               | filtered
-            /metadata/app=shop          | 1 | {}                                         | filtered
+            /metadata/app?=shop         | 1 | {}                                         | filtered
             /sum=1.5                    | 1 | {"status":"paid","sum":1.50}               | accepted
             /sum=1.5                    | 1 | {"status":"paid","sum":"1.50"}             | filtered
             /sum=1*                     | 1 | {"status":"paid","sum":1e999999999}        | accepted
@@ -370,7 +370,7 @@ class VerdictTests {
                 .singleElement()
                 .extracting(Violation::detail)
                 .asString()
-                .containsSubsequence("/status=paid", "add its new place", "optional only if", "on purpose");
+                .containsSubsequence("/status=paid", "both places", "/status?=paid only if", "on purpose");
     }
 
     private static ConsumerContract reading(String field) {

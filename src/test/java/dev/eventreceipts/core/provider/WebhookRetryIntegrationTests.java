@@ -70,7 +70,7 @@ class WebhookRetryIntegrationTests {
 
     @BeforeAll
     static void start() {
-        CONTRACTS.write("all", "{ id: all, types: ['*'], when: [subject!=filtered], deliver-to: away }");
+        CONTRACTS.write("all", "{ id: all, types: ['*'], when: [subject?!=filtered], deliver-to: away }");
         List<String> settings = new ArrayList<>(
                 List.of(
                         "--event-receipts.contracts=" + CONTRACTS.path(),

@@ -70,6 +70,8 @@ class ListenerChangeTests {
     record Listed(
             String id, long revision, @JsonAlias("changed") List<Customer> value) {}
 
+    record Unread(String id, long revision) {}
+
     record Common(@Nullable String note) {}
 
     /** Jackson reads this record as a whole, so its projection is the producer's own JSON. */
@@ -85,7 +87,7 @@ class ListenerChangeTests {
     private static final Values WORDS = new Values(List.of("'paid'", "'open'"), List.of("=paid", "!=open", "=p*"));
     private static final Values NUMBERS = new Values(List.of("7", "8"), List.of("=7", "!=7"));
     private static final Values CUSTOMERS =
-            new Values(List.of("{'country':'DE'}", "{}"), List.of("/country=DE", "/country!=DE"));
+            new Values(List.of("{'country':'DE'}", "{'country':null}"), List.of("/country=DE", "/country!=DE"));
     private static final Values LISTS = new Values(List.of("[{'country':'DE'}]", "[]"), List.of("/0/country=DE"));
 
     private static final String OLD = "'value':%s";
@@ -102,11 +104,11 @@ class ListenerChangeTests {
             new Row(Aliased.class, RENAMED, WORDS, List.of("", "7")),
             new Row(Moved.class, MOVED, WORDS, List.of("", "{}")),
             new Row(Named.class, RENAMED, WORDS, List.of("", "true")),
-            new Row(Optional.class, RENAMED, WORDS, List.of("7")),
+            new Row(Optional.class, RENAMED, WORDS, List.of("", "7")),
             new Row(Enumerated.class, RENAMED, WORDS, List.of("", "2", "{}")),
             new Row(Counted.class, MOVED, NUMBERS, List.of("", "'7'", "7.5")),
-            new Row(Nested.class, RENAMED, CUSTOMERS, List.of("", "[]")),
-            new Row(Listed.class, RENAMED, LISTS, List.of("", "{}")));
+            new Row(Nested.class, RENAMED, CUSTOMERS, List.of("", "[]", "{}", "{'country':{}}")),
+            new Row(Listed.class, RENAMED, LISTS, List.of("", "{}", "[{}]")));
 
     private static final Host HOST = newHost();
 
@@ -116,7 +118,8 @@ class ListenerChangeTests {
         List<String> values = Stream.of(row.values().valid(), row.unreadable(), List.of("", "null"))
                 .flatMap(List::stream)
                 .toList();
-        for (String comparison : Stream.concat(row.values().comparisons().stream(), Stream.of("=*", "!=*"))
+        for (String comparison : Stream.concat(
+                        row.values().comparisons().stream(), Stream.of("=*", "!=*", "?=paid", "?!=paid"))
                 .toList()) {
             for (ConsumerContract contract : declare(row, comparison)) {
                 for (String value : values) {
@@ -155,19 +158,46 @@ class ListenerChangeTests {
         }
     }
 
+    @ParameterizedTest
+    @FieldSource("ROWS")
+    void secondMethodRejectsWithACopiedConditionAndAgreesWithAnAdaptedOne(Row row) {
+        String newPlace = row.changed().equals(MOVED) ? "/moved/value" : "/changed";
+        for (String comparison : row.values().comparisons()) {
+            ConsumerContract first = declareMethod(Unread.class, "/value" + comparison, "1");
+            var copied =
+                    ConsumerContract.combine(List.of(first, declareMethod(Unread.class, "/value" + comparison, "2")));
+            var adapted =
+                    ConsumerContract.combine(List.of(first, declareMethod(Unread.class, newPlace + comparison, "2")));
+            for (String value : row.values().valid()) {
+                assertThat(withStored(copied))
+                        .allSatisfy(contract -> assertThat(verdict(contract, 2, row.changed(), value))
+                                .isInstanceOf(Verdict.Rejected.class));
+                assertThat(withStored(adapted))
+                        .allSatisfy(contract -> assertThat(observe(verdict(contract, 2, row.changed(), value)))
+                                .isEqualTo(observe(verdict(first, 1, OLD, value))));
+            }
+        }
+    }
+
     /** The listener's contract with its code, and as another instance reads it from the database. */
+    private static List<ConsumerContract> withStored(ConsumerContract contract) {
+        return List.of(contract, ContractYaml.readListener(contract.toYaml()));
+    }
+
     private static List<ConsumerContract> declare(Row row, String comparison) {
+        return withStored(declareMethod(row.record(), "/value" + comparison, "1", "2"));
+    }
+
+    private static ConsumerContract declareMethod(Class<?> record, String when, String... versions) {
         Map<String, Object> attributes = Map.of(
                 "id", "books",
                 "type", "paid",
-                "versions", new String[] {"1", "2"},
-                "when", "/value" + comparison,
+                "versions", versions,
+                "when", when,
                 "key", "id",
                 "orderBy", "revision");
         WebhookListener annotation = AnnotationUtils.synthesizeAnnotation(attributes, WebhookListener.class, null);
-        ConsumerContract contract =
-                ListenerContractFactory.declare(annotation, row.record(), List.of(), TestProducers.of(), HOST);
-        return List.of(contract, ContractYaml.readListener(contract.toYaml()));
+        return ListenerContractFactory.declare(annotation, record, List.of(), TestProducers.of(), HOST);
     }
 
     private static Verdict verdict(ConsumerContract contract, int version, String member, String value) {

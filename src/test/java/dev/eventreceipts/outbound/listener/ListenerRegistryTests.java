@@ -334,6 +334,15 @@ class ListenerRegistryTests {
         void listen(Invoice invoice) {}
     }
 
+    static class Contradiction {
+        @WebhookListener(
+                id = "a",
+                from = "github",
+                type = "a",
+                when = {"/action=opened", "/action=closed"})
+        void on() {}
+    }
+
     static class NoCondition {
         @WebhookListener(id = "a", from = "github", type = "a", when = "/livemode")
         void listen() {}
@@ -420,6 +429,7 @@ class ListenerRegistryTests {
             OtherParameter  | it has a parameter of the type java.util.Date. Use a record
             OtherComponent  | Jackson cannot create a java.lang.Runnable. Give it
             AnyProducer     | write their payloads in different styles. Specify which producer it listens to
+            Contradiction   | misconfigured: when has both /action=opened and /action=closed
             NoCondition     | when = "/livemode" must compare a JSON Pointer or an attribute with a value
             NoKey           | order and orderBy need a key
             UnknownKey      | must be subject, the name of an extension, or one of the fields that the consumer reads

@@ -56,12 +56,12 @@ class SeveralMethodsTests {
     static class Stock {
         private final List<Object> received = new ArrayList<>();
 
-        @WebhookListener(id = "stock", type = "counted", key = "sku", when = "/test!=true")
+        @WebhookListener(id = "stock", type = "counted", key = "sku", when = "/test?!=true")
         void on(Counted counted) {
             received.add(counted);
         }
 
-        @WebhookListener(id = "stock", type = "counted", versions = "2", key = "sku", when = "/trial!=true")
+        @WebhookListener(id = "stock", type = "counted", versions = "2", key = "sku", when = "/trial?!=true")
         void on(CountedV2 counted) {
             received.add(counted);
         }
@@ -213,10 +213,10 @@ class SeveralMethodsTests {
         @WebhookListener(id = "stock", type = "removed", key = "sku")
         void a(Removed removed, JsonNode body) {}
 
-        @WebhookListener(id = "stock", type = "counted", versions = "2", key = "sku", when = "/trial!=true")
+        @WebhookListener(id = "stock", type = "counted", versions = "2", key = "sku", when = "/trial?!=true")
         void b(CountedV2 counted) {}
 
-        @WebhookListener(id = "stock", type = "counted", key = "sku", when = "/test!=true")
+        @WebhookListener(id = "stock", type = "counted", key = "sku", when = "/test?!=true")
         void c(Counted counted) {}
     }
 
@@ -288,6 +288,11 @@ class SeveralMethodsTests {
         void on(CountedV2 counted) {}
     }
 
+    static class OnlyOneWhen extends First {
+        @WebhookListener(id = "stock", type = "stock.counted", versions = "2", when = "/test=true", key = "sku")
+        void on(CountedV2 counted) {}
+    }
+
     static class OtherProducer extends First {
         @WebhookListener(id = "stock", from = "shop", type = "stock.counted", versions = "2", key = "sku")
         void on(CountedV2 counted) {}
@@ -344,6 +349,7 @@ class SeveralMethodsTests {
             AnyVersion     | some event matches both
             TypePrefix     | some event matches both
             OtherCondition | a different when or dataschema is not enough
+            OnlyOneWhen    | when is missing for [stock.counted] in versions [1]
             OtherProducer  | but differ in from
             NoKey          | but differ in key
             OtherOrder     | but differ in order

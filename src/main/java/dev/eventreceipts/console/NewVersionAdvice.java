@@ -1,0 +1,78 @@
+package dev.eventreceipts.console;
+
+import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.contract.Condition;
+import dev.eventreceipts.core.contract.ConsumerContract;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.springframework.util.StringUtils;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.StringNode;
+
+/**
+ * Shows how a consumer would declare the version of a rejected event. It prints only facts about the consumer and the
+ * event, and a placeholder if the event names no new version.
+ */
+record NewVersionAdvice(ConsumerContract contract, ValidEvent event) {
+
+    private static final String UNKNOWN = "<new version>";
+    private static final int MAX_LENGTH = 300;
+
+    /** The annotation of a second method. It repeats the listener's {@code from}, in which methods must not differ. */
+    public String annotation() {
+        List<String> attributes = new ArrayList<>(List.of("id = " + quote(contract.id())));
+        if (!contract.from().isEmpty()) {
+            attributes.add("from = " + toAttribute(contract.from()));
+        }
+        attributes.add("type = " + quote(event.type()));
+        attributes.add("versions = " + quote(versionForListener()));
+        return "@WebhookListener(" + String.join(", ", attributes) + ")";
+    }
+
+    /** The entry for {@code accepts} in a contract file. */
+    public String entry() {
+        if (isAccepted()) {
+            return "- { version: %s }".formatted(UNKNOWN);
+        }
+        JsonNode version = contract.identifyVersion(event);
+        return version.isNumber()
+                ? "- { version: %s }".formatted(StringUtils.truncate(version.toString()))
+                : "- { version: <unused number>, name: %s }".formatted(quote(version.asString()));
+    }
+
+    /** The present {@code when}, as a listener or a contract file writes it. */
+    public String when(boolean isListener) {
+        List<Condition> conditions = contract.partFor(event).when();
+        return isListener ? "when = " + toAttribute(conditions) : "when: [" + quoteAll(conditions) + "]";
+    }
+
+    private String versionForListener() {
+        if (isAccepted()) {
+            return UNKNOWN;
+        }
+        JsonNode version = contract.identifyVersion(event);
+        // In a listener, "2" stands for the number, so only a pattern matches the string.
+        boolean needsPattern = version.isString() && ValidEvent.isVersionNumber(version.asString());
+        return version.asString() + (needsPattern ? "*" : "");
+    }
+
+    private boolean isAccepted() {
+        return contract.findVersion(event) != null;
+    }
+
+    private static String toAttribute(List<?> values) {
+        return values.size() == 1 ? quoteAll(values) : "{" + quoteAll(values) + "}";
+    }
+
+    private static String quoteAll(List<?> values) {
+        return values.stream().map(value -> quote(value.toString())).collect(Collectors.joining(", "));
+    }
+
+    /**
+     * Writes a string literal. It escapes quotes, so that a producer's text cannot become code that somebody copies.
+     */
+    private static String quote(String text) {
+        return StringNode.valueOf(StringUtils.truncate(text, MAX_LENGTH)).toString();
+    }
+}

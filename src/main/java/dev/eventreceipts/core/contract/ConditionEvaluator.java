@@ -1,0 +1,183 @@
+package dev.eventreceipts.core.contract;
+
+import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.cloudevent.Violation;
+import dev.eventreceipts.core.contract.ContractPart.FieldReference;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonPointer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.StringNode;
+
+/**
+ * Tests a contract's {@code when} conditions on one event.
+ *
+ * <p>A comparison needs its value. For example, {@code /status=paid} can neither filter nor pass <code>
+ * {"state": "paid"}</code>, because the producer may have renamed the member. The result is then a violation.
+ */
+final class ConditionEvaluator {
+
+    /**
+     * @param filters whether the event fails the condition
+     * @param violation why the condition cannot be tested; null if it can, or if an invalid field rejects the event
+     */
+    record Result(boolean filters, @Nullable Violation violation) {
+
+        /** The field's value violates the contract, which {@link ProjectionBuilder} reports. */
+        static final Result LEFT_TO_FIELD = new Result(false, null);
+
+        static Result of(Condition condition, JsonNode value) {
+            return new Result(!condition.holdsFor(value), null);
+        }
+    }
+
+    private final String consumer;
+    private final ContractPart part;
+    private final AcceptedVersion accepted;
+    private final ValidEvent event;
+    private final JsonNode data;
+    private final Function<Field, @Nullable JsonNode> fieldReader;
+
+    /** @param fieldReader returns the value that the consumer sees, or null if the field violates the contract */
+    ConditionEvaluator(
+            String consumer,
+            ContractPart part,
+            AcceptedVersion accepted,
+            ValidEvent event,
+            JsonNode data,
+            Function<Field, @Nullable JsonNode> fieldReader) {
+        this.consumer = consumer;
+        this.part = part;
+        this.accepted = accepted;
+        this.event = event;
+        this.data = data;
+        this.fieldReader = fieldReader;
+    }
+
+    Result test(Condition condition) {
+        if (!condition.readsData()) {
+            return testAttribute(condition);
+        }
+        FieldReference read = part.findField(condition);
+        JsonPointer pointer = read == null
+                ? JsonPointer.compile(condition.place())
+                : accepted.placeOf(read.field(), data).append(read.member());
+        String need = findUnmetNeed(read, pointer);
+        if (need != null) {
+            return new Result(false, violation(condition, Reason.MISSING_DATA_FIELD, nameOf(condition), need));
+        }
+        return read == null
+                ? testValue(condition, lookUp(data, pointer), nameOf(condition), pointer)
+                : testField(condition, read, pointer);
+    }
+
+    /** Checks the form of the data. A field that was not found may be hidden at any of its places. */
+    private @Nullable String findUnmetNeed(@Nullable FieldReference read, JsonPointer pointer) {
+        if (read == null || !data.at(accepted.placeOf(read.field(), data)).isMissingNode()) {
+            return DataForm.findUnmetNeed(event, data, pointer);
+        }
+        return accepted.placesOf(read.field()).stream()
+                .flatMap(place -> Stream.ofNullable(DataForm.findUnmetNeed(event, data, place)))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private Result testAttribute(Condition condition) {
+        String name = condition.place();
+        String text = event.attribute(name);
+        JsonNode value = text == null ? MissingNode.getInstance() : StringNode.valueOf(text);
+        if (condition.canTest(value)) {
+            return Result.of(condition, value);
+        }
+        String need = "needs the attribute %1$s, but the event has none. For a value in the data, write /%1$s. %2$s"
+                .formatted(name, adviseOnOmission(condition));
+        return new Result(false, violation(condition, Reason.MISSING_DATA_FIELD, name, need));
+    }
+
+    /** Tests a condition on a field that the consumer reads. The condition sees the same value as the consumer. */
+    private Result testField(Condition condition, FieldReference read, JsonPointer pointer) {
+        Field field = read.field();
+        JsonNode given = data.at(accepted.placeOf(field, data));
+        JsonNode value = fieldReader.apply(field);
+        // A default of null only makes a field optional, and no default makes it present.
+        if (given.isMissingNode() && (value == null || value.isNull() || condition.testsPresence())) {
+            boolean isBelowNull = accepted.placesOf(field).stream()
+                    .anyMatch(place -> lookUp(data, place).isNull());
+            return testValue(condition, isBelowNull ? NullNode.getInstance() : given, field.name(), pointer);
+        }
+        if (value == null) {
+            return testInvalidField(condition, read, given, pointer);
+        }
+        String name = read.member().matches() ? field.name() : nameOf(condition);
+        return testValue(condition, lookUp(value, read.member()), name, pointer);
+    }
+
+    /**
+     * Tests a condition on a field that violates the contract. Only what counts as null can filter such an event,
+     * because a producer may send null in the events that a condition is meant to filter, even for a required field.
+     */
+    private Result testInvalidField(Condition condition, FieldReference read, JsonNode given, JsonPointer pointer) {
+        if (given.isNull()) {
+            return Result.of(condition, given);
+        }
+        JsonNode value = lookUp(given, read.member());
+        if (condition.testsPresence() || Condition.isComparable(value)) {
+            return Result.LEFT_TO_FIELD;
+        }
+        return condition.isOptional()
+                ? Result.of(condition, value)
+                : reject(condition, Reason.INVALID_DATA_FIELD, read.field().name(), value, pointer);
+    }
+
+    private Result testValue(Condition condition, JsonNode value, String name, JsonPointer pointer) {
+        if (condition.canTest(value)) {
+            return Result.of(condition, value);
+        }
+        Reason reason = value.isMissingNode() ? Reason.MISSING_DATA_FIELD : Reason.INVALID_DATA_FIELD;
+        return reject(condition, reason, name, value, pointer);
+    }
+
+    /**
+     * Follows a pointer. Unlike {@link JsonNode#at}, it finds a JSON null below a null and beyond the end of a list,
+     * because there the producer has said that no value exists.
+     */
+    private static JsonNode lookUp(JsonNode node, JsonPointer pointer) {
+        if (pointer.matches() || node.isNull()) {
+            return node;
+        }
+        if (node.isArray() && pointer.mayMatchElement()) {
+            JsonNode item = node.get(pointer.getMatchingIndex());
+            return item == null ? NullNode.getInstance() : lookUp(item, pointer.tail());
+        }
+        return lookUp(node.path(pointer.getMatchingProperty()), pointer.tail());
+    }
+
+    private Result reject(Condition condition, Reason reason, String name, JsonNode value, JsonPointer pointer) {
+        String problem = value.isMissingNode()
+                ? "needs a value at %s, but the event has none".formatted(pointer)
+                : "cannot compare the %s at %s".formatted(value.isArray() ? "list" : "object", pointer);
+        String advice = "If the producer has renamed or moved the value, read it from both places:"
+                + " with @At on a top-level component of a listener's record, or with other-pointers or an adapter in a"
+                + " contract file. If the value has only one place in this version, correct the condition instead";
+        String need = String.join(". ", problem, advice, adviseOnOmission(condition));
+        return new Result(false, violation(condition, reason, name, need).at(pointer.toString()));
+    }
+
+    private static String adviseOnOmission(Condition condition) {
+        return "Write %s only if the producer omits the value on purpose, because the held events will then be %s"
+                .formatted(condition.asOptional(), condition.isNegated() ? "delivered" : "filtered");
+    }
+
+    private Violation violation(Condition condition, Reason reason, String name, String need) {
+        return new Violation(reason, name, "%s has the condition %s, which %s.".formatted(consumer, condition, need));
+    }
+
+    /** The name in the reason for a value that is no field, such as {@code missing-data-label/name}. */
+    private static String nameOf(Condition condition) {
+        return condition.place().substring(1);
+    }
+}
