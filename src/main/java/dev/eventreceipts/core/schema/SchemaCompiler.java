@@ -179,6 +179,9 @@ final class SchemaCompiler {
 
         @Override
         public void validate(ExecutionContext execution, JsonNode value, JsonNode root, NodePath path) {
+            if (execution instanceof LimitedExecution limited && limited.skipsReference()) {
+                return; // Otherwise, a recursive union would take exponential time.
+            }
             Objects.requireNonNull(isDynamic ? findOutermost(execution) : target)
                     .validate(execution, value, root, path);
         }
