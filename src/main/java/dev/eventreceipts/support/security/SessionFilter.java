@@ -15,11 +15,13 @@ import jakarta.servlet.http.HttpSession;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.convert.ConversionException;
 import org.springframework.dao.DataAccessException;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.security.core.Authentication;
@@ -28,7 +30,6 @@ import org.springframework.security.core.token.Sha512DigestUtils;
 import org.springframework.security.web.context.HttpSessionSecurityContextRepository;
 import org.springframework.session.jdbc.JdbcIndexedSessionRepository;
 import org.springframework.session.web.http.CookieHttpSessionIdResolver;
-import org.springframework.session.web.http.DefaultCookieSerializer;
 import org.springframework.session.web.http.SessionRepositoryFilter;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
@@ -77,9 +78,8 @@ public class SessionFilter implements Filter {
         settings.bind("server.servlet.session.timeout", Duration.class)
                 .ifBound(repository::setDefaultMaxInactiveInterval);
 
-        DefaultCookieSerializer cookie = new DefaultCookieSerializer();
-        cookie.setCookieName("EVENT-RECEIPTS-SESSION");
-        cookie.setUseBase64Encoding(false); // A decoded id could contain a NUL, which PostgreSQL rejects.
+        SessionCookie cookie = new SessionCookie();
+        repository.setSessionIdGenerator(cookie);
         settings.bind("server.servlet.session.cookie.secure", Boolean.class).ifBound(cookie::setUseSecureCookie);
         CookieHttpSessionIdResolver ids = new CookieHttpSessionIdResolver();
         ids.setCookieSerializer(cookie);
@@ -97,7 +97,10 @@ public class SessionFilter implements Filter {
         }
         try {
             springSession.doFilter(new IsolatedRequest(http), response, (withSession, out) -> {
-                endIfOutdated(((HttpServletRequest) withSession).getSession(false));
+                HttpSession session = ((HttpServletRequest) withSession).getSession(false);
+                if (session != null && (!isReadable(session) || isOutdated(session))) {
+                    session.invalidate();
+                }
                 chain.doFilter(withSession, out);
             });
         } catch (DataAccessException | TransactionException | org.hibernate.TransactionException e) {
@@ -127,17 +130,26 @@ public class SessionFilter implements Filter {
         session.setAttribute(SETTINGS_AT_LOGIN, digestSettings(operator));
     }
 
-    private void endIfOutdated(@Nullable HttpSession session) {
-        if (session != null
-                && session.getAttribute(HttpSessionSecurityContextRepository.SPRING_SECURITY_CONTEXT_KEY)
+    /** Whether all attributes can be deserialized. That can fail after an upgrade of Spring Security. */
+    private static boolean isReadable(HttpSession session) {
+        try {
+            Collections.list(session.getAttributeNames()).forEach(session::getAttribute);
+            return true;
+        } catch (ConversionException e) {
+            LOG.debug("A session cannot be deserialized, so its operator must sign in again", e);
+            return false;
+        }
+    }
+
+    private boolean isOutdated(HttpSession session) {
+        if (session.getAttribute(HttpSessionSecurityContextRepository.SPRING_SECURITY_CONTEXT_KEY)
                         instanceof SecurityContext login
                 && login.getAuthentication() != null) {
             boolean isTooOld = clock.instant().toEpochMilli() - session.getCreationTime() > MAX_AGE.toMillis();
-            if (isTooOld
-                    || !digestSettings(login.getAuthentication()).equals(session.getAttribute(SETTINGS_AT_LOGIN))) {
-                session.invalidate();
-            }
+            return isTooOld
+                    || !digestSettings(login.getAuthentication()).equals(session.getAttribute(SETTINGS_AT_LOGIN));
         }
+        return false;
     }
 
     /**

@@ -20,6 +20,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -363,6 +365,44 @@ class LoginIntegrationTests {
         database.execute("update event_receipts_session set creation_time = creation_time - 12 * 3600 * 1000");
 
         assertThat(browser.open(console).getUrl()).hasPath("/console/login");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nothingInTheTablesIsEnoughToSignIn(boolean usesSingleSignOn) throws IOException {
+        database.execute("delete from event_receipts_session");
+        HtmlPage page = usesSingleSignOn ? signOn(console, "grace", "on-call") : browser.logIn(console, "ada");
+        assertThat(page.asNormalizedText()).contains("Signed in as");
+        String cookie = browser.cookie(SESSION);
+
+        String stored = database.queryForList("""
+                select primary_id, session_id, encode(attribute_bytes, 'escape')
+                from event_receipts_session, event_receipts_session_attributes""").toString();
+
+        assertThat(stored).doesNotContain(cookie.substring(cookie.length() - 30), "ada-password", "$2a$", "$2y$");
+        String id = database.queryForObject("select session_id from event_receipts_session", String.class);
+        assertThat(statusWith(SESSION + "=" + id, stranger)).isEqualTo(401);
+        // An RS256 signature has 342 characters, after which the serialized session goes on.
+        List<String> tokens = Pattern.compile("eyJ[\\w-]+\\.[\\w-]+\\.[\\w-]{342}")
+                .matcher(stored)
+                .results()
+                .map(MatchResult::group)
+                .toList();
+        assertThat(tokens)
+                .hasSize(usesSingleSignOn ? 1 : 0)
+                .allSatisfy(token -> assertThat(
+                                stranger.as("Bearer " + token).get("/receipts").status())
+                        .isEqualTo(401));
+        assertThat(statusWith(cookie, stranger)).isEqualTo(200);
+    }
+
+    @Test
+    void sessionThatCannotBeDeserializedLeadsToTheLogin() throws IOException {
+        browser.logIn(console, "ada");
+        database.execute("update event_receipts_session_attributes set attribute_bytes = 'from another release'");
+
+        assertThat(browser.open(console).getUrl()).hasPath("/console/login");
+        assertThat(browser.<HtmlPage>logIn(console, "ada").asNormalizedText()).contains("Signed in as ada");
     }
 
     @Test
