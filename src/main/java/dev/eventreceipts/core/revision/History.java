@@ -1,7 +1,5 @@
 package dev.eventreceipts.core.revision;
 
-import dev.eventreceipts.core.contract.ContractYaml;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,17 +13,6 @@ public record History(String consumer, List<Revision> revisions) {
     /** The version of the contract that applies now; empty if the consumer has ended or has never existed. */
     public Optional<Revision> active() {
         return revisions.stream().reduce((earlier, later) -> later).filter(last -> !last.isEnd());
-    }
-
-    /** When the consumer last got another target; empty if that has not happened after the given time. */
-    public Optional<Instant> findChangeOfTarget(Instant after) {
-        for (int i = revisions.size() - 1; i > 0 && revisions.get(i).at().isAfter(after); i--) {
-            String former = ContractYaml.readTarget(revisions.get(i - 1).text());
-            if (!former.equals(ContractYaml.readTarget(revisions.get(i).text()))) {
-                return Optional.of(revisions.get(i).at());
-            }
-        }
-        return Optional.empty();
     }
 
     /**

@@ -146,7 +146,6 @@ final class ConsumerWorker {
     }
 
     private void run() {
-        tryToShortenBackoff(() -> store.forgetFailuresAtFormerTarget(consumer));
         skipBackoffOfHandler();
         while (!isDone()) {
             runRound();
@@ -164,14 +163,11 @@ final class ConsumerWorker {
      * with the old code.
      */
     private void skipBackoffOfHandler() {
-        if (sender.isHandler() && !isRetired && !isAbandoned) {
-            tryToShortenBackoff(() -> store.skipBackoff(consumer, quietTime()));
+        if (!sender.isHandler() || isRetired || isAbandoned) {
+            return;
         }
-    }
-
-    private void tryToShortenBackoff(Runnable update) {
         try {
-            update.run();
+            store.skipBackoff(consumer, quietTime());
         } catch (DataAccessException | TransactionException e) {
             log.warn("The failing messages of {} are retried only after their backoff", consumer, e);
         }

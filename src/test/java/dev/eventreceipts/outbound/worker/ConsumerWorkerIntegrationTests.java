@@ -109,7 +109,7 @@ class ConsumerWorkerIntegrationTests {
     }
 
     @Test
-    void backlogFollowsItsConsumerInOrderWithoutWaitingForTheFormerTargetsBackoff() {
+    void backlogFollowsItsConsumerInOrderAfterRetryAll() {
         String order = "order: { key: subject, mode: strict }";
         declare("moving", "old-billing", order);
         List<String> ids = IntStream.range(0, 20).mapToObj(i -> "moving-" + i).toList();
@@ -118,6 +118,7 @@ class ConsumerWorkerIntegrationTests {
         await().until(() -> update(IN_LONG_BACKOFF, "moving", "state = 'pending' and retry") == 1);
 
         declare("moving", "new-mail", order);
+        retryAll("moving");
 
         messages.forEach(message -> awaitOutcome(message, "delivered"));
         assertThat(findIds("new-mail", "moving")).isEqualTo(ids);
@@ -125,7 +126,7 @@ class ConsumerWorkerIntegrationTests {
     }
 
     @Test
-    void retriesThatFailedAtATargetOfStoppedInstancesAreDueAtTheNewOne() {
+    void retriesThatFailedAtATargetOfStoppedInstancesKeepTheirBackoffAndCountUntilRetryAll() {
         declare("stranded", "gone", "");
         String message = send("stranded", "stranded-1", "any");
         update(
@@ -137,13 +138,15 @@ class ConsumerWorkerIntegrationTests {
 
         declare("stranded", "new-mail", "");
 
+        awaitOutcome(send("stranded", "stranded-2", "any"), "delivered");
+        assertThat(client.get("/messages/" + message).at("/attempts")).isEqualTo("9");
+        retryAll("stranded");
         awaitOutcome(message, "delivered");
-        assertThat(client.get("/messages/" + message).at("/attempts")).isEqualTo("1");
-        assertThat(findIds("new-mail", "stranded")).containsExactly("stranded-1");
+        assertThat(findIds("new-mail", "stranded")).containsExactly("stranded-2", "stranded-1");
     }
 
     @Test
-    void attemptThatFailsAtTheFormerTargetAfterTheChangeStartsOver() {
+    void attemptThatFailsAtTheFormerTargetAfterTheChangeStillCounts() {
         declare("late", "old-billing", "");
         String message = send("late", "late-1", "held-and-down");
         await().until(() -> findIds("old-billing", "late").size() == 1);
@@ -153,7 +156,7 @@ class ConsumerWorkerIntegrationTests {
         releaseOf("late").complete(null);
 
         awaitOutcome(message, "delivered");
-        assertThat(client.get("/messages/" + message).at("/attempts")).isEqualTo("1");
+        assertThat(client.get("/messages/" + message).at("/attempts")).isEqualTo("2");
     }
 
     @ParameterizedTest
@@ -247,6 +250,11 @@ class ConsumerWorkerIntegrationTests {
         CONTRACTS.write(
                 consumer, "id: %1$s\ntypes: [%1$s]\ndeliver-to: %2$s\n%3$s".formatted(consumer, target, furtherKeys));
         reload();
+    }
+
+    private static void retryAll(String consumer) {
+        assertThat(client.postJson("/messages/retry?consumer=" + consumer, "{}").status())
+                .isBetween(200, 202);
     }
 
     private static void reload() {
