@@ -3,7 +3,6 @@ package dev.eventreceipts.core.revision;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param number from 1, for each consumer
  * @param at when it became active
  * @param text the contract in YAML; empty if the consumer ends here
- * @param schemas the text of each schema file that it needs, by its path
  * @param source where the contract is declared
  * @param undeclaredSince since when no running instance declares the consumer; absent while one does
  */
@@ -22,7 +20,6 @@ public record Revision(
         long number,
         Instant at,
         String text,
-        @JsonIgnore Map<String, String> schemas,
         Source source,
         String reason,
         @Nullable Instant undeclaredSince) {

@@ -91,7 +91,7 @@ class RevisionCoordinator implements SmartLifecycle {
         this.database = database;
         this.timeoutNanos =
                 Duration.ofSeconds(properties.instanceTimeout().toSeconds()).toNanos();
-        this.cache = new ActiveRevisions(Map.of(), own.declarations());
+        this.cache = new ActiveRevisions(Map.of(), own.declarations(), revisions);
     }
 
     /**
@@ -184,7 +184,7 @@ class RevisionCoordinator implements SmartLifecycle {
     private void load() {
         Object version = List.of(revisions.readVersion(), own.declarations());
         if (!version.equals(cachedVersion)) {
-            ActiveRevisions next = new ActiveRevisions(revisions.readAll(), own.declarations());
+            ActiveRevisions next = new ActiveRevisions(revisions.readAll(), own.declarations(), revisions);
             if (hasJoined() && !next.snapshot.equals(cache.snapshot)) {
                 log.info("Active on all instances: {}", next.snapshot.describeChangesSince(cache.snapshot));
             }

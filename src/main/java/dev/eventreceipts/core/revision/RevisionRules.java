@@ -29,7 +29,11 @@ record RevisionRules(
 
     sealed interface Change {}
 
-    /** Stores a declared contract as the consumer's next {@link Revision}, which makes it active. */
+    /**
+     * Stores a declared contract as the consumer's next {@link Revision}, which makes it active.
+     *
+     * @param schemas empty if an earlier revision has stored the same declaration
+     */
     record Activate(String text, Map<String, String> schemas, Source source, String reason) implements Change {}
 
     /** Notes that no running instance declares the consumer, which will therefore end. */
@@ -77,7 +81,7 @@ record RevisionRules(
         String reason = (isRollback ? "rolled back to" : "declared again as in") + " revision " + newest.number();
         return isRollback && !seesAllInstances
                 ? Optional.empty()
-                : activate(history, newest.text(), newest.schemas(), newest.source(), reason);
+                : activate(history, newest.text(), Map.of(), newest.source(), reason);
     }
 
     /**

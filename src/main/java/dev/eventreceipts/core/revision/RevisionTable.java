@@ -21,7 +21,7 @@ import tools.jackson.databind.json.JsonMapper;
 class RevisionTable {
 
     private static final String SELECT = """
-            select consumer, number, created_at, contract, schemas, declaration, origin, is_listener, host, reason,
+            select consumer, number, created_at, contract, declaration, origin, is_listener, host, reason,
                 undeclared_since
             from event_receipts_revision order by number""";
 
@@ -55,7 +55,6 @@ class RevisionTable {
                 row.getLong("number"),
                 SqlValues.readInstant(row, "created_at"),
                 row.getString("contract"),
-                JsonMapper.shared().readValue(row.getString("schemas"), new TypeReference<>() {}),
                 new Source(
                         row.getString("declaration"),
                         row.getString("origin"),
@@ -63,6 +62,20 @@ class RevisionTable {
                         row.getString("host")),
                 row.getString("reason"),
                 row.getObject("undeclared_since") == null ? null : SqlValues.readInstant(row, "undeclared_since"));
+    }
+
+    /**
+     * Reads the text of each schema file that a revision needs, by its path. Schemas can be large, so they are not part
+     * of {@link #readAll}, and only the first revision of a declaration stores them.
+     */
+    Map<String, String> readSchemas(Revision revision) {
+        String schemas = database.reader()
+                .queryForObject(
+                        "select schemas from event_receipts_revision where consumer = ? and declaration = ? order by number limit 1",
+                        String.class,
+                        revision.consumer(),
+                        revision.source().declaration());
+        return JsonMapper.shared().readValue(schemas, new TypeReference<>() {});
     }
 
     /** A value that is cheap to read, and changes whenever the table changes. */

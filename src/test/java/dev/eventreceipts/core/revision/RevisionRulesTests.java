@@ -152,7 +152,7 @@ class RevisionRulesTests {
 
     private void add(String text, Source source, @Nullable Instant undeclaredSince) {
         int number = history.revisions().size() + 1;
-        history.revisions().add(new Revision(CONSUMER, number, NOW, text, Map.of(), source, "a test", undeclaredSince));
+        history.revisions().add(new Revision(CONSUMER, number, NOW, text, source, "a test", undeclaredSince));
     }
 
     private static Declaration declaration(int version, String origin) {

@@ -319,6 +319,25 @@ class SharedContractsIntegrationTests {
     }
 
     @Test
+    void schemasOfEarlierRevisionsAreLoadedOnlyForARollback() throws IOException {
+        String contract = contract("aging", 1).replace("version: 1", "version: 1, schema: %s.json");
+        for (String status : List.of("sent", "lost", "paid")) {
+            Files.writeString(
+                    Path.of(one.files.path(), status + ".json"),
+                    "{\"properties\": {\"status\": {\"const\": \"%s\"}}}".formatted(status));
+            one.declare("aging", contract.formatted(status));
+        }
+        assertThat(two.deliver("aging", 1).status()).isEqualTo(201);
+        String breakSchemas =
+                "update event_receipts_revision set schemas = 'no JSON' where consumer = 'aging' and number = 2";
+        assertThat(one.running.bean(JdbcTemplate.class).update(breakSchemas)).isOne();
+
+        one.declare("aging", contract.formatted("sent"));
+
+        await().untilAsserted(() -> assertThat(two.deliver("aging", 1).line()).endsWith("data-violates-schema"));
+    }
+
+    @Test
     void newestDeclarationIsActiveUntilItsInstancesAreRolledBack() {
         one.declare("rolled", contract("rolled", 1));
         two.declare("rolled", contract("rolled", 1));
