@@ -13,14 +13,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.JsonPointer;
 
 class CloudEventReaderTests {
 
@@ -271,6 +274,7 @@ class CloudEventReaderTests {
             {"schemaVersion":1e0}          | 1            | -
             {"schemaVersion":4294967297}   | 4294967297   | -
             {"schemaVersion":1e999999999}  | 1E+999999999 | -
+            {"schemaVersion":9223372036854775808.0} | 9223372036854775808.0 | -
             {"schemaVersion":1.9}          | -            | missing-schema-version
             {"schemaVersion":1e-999999999} | -            | missing-schema-version
             {"schemaVersion":true}         | -            | missing-schema-version
@@ -396,5 +400,72 @@ class CloudEventReaderTests {
                         valid(read(structured(event()))).summary()));
         assertThat(reasons(read(binary(headers, body.formatted(Deliveries.DATA)))))
                 .startsWith("missing-id");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"application/json, false, malformed-event", ", true, malformed-event", ", false, "})
+    void dataMustBeJsonIfDeclaredOrIfAVersionIsRequired(
+            @Nullable String contentType, boolean requireVersion, @Nullable String reason) {
+        Map<String, String> headers = headers();
+        headers.compute("Content-Type", (name, value) -> contentType);
+
+        assertThat(reasons(read(binary(headers, "{"), true, requireVersion)))
+                .isEqualTo(reason == null ? List.of() : List.of(reason));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{}", "\"\\ud800\""})
+    void dataMemberOfAnotherMediaTypeMustBeAValidString(String data) {
+        Delivery delivery = structured(event("datacontenttype", "\"text/plain\"", "data", data));
+
+        assertThat(reasons(read(delivery, true, false))).containsExactly("malformed-event");
+    }
+
+    @Test
+    void tokenLimitOfCloudEventsDoesNotApplyToWebhooks() {
+        String data = "[" + "1,".repeat(100_000) + "1]";
+
+        assertThat(reasons(read(binary(headers(), data), true, false))).containsExactly("malformed-event");
+        assertThat(reasons(readWebhook(Map.of(), data))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({",", "2, 2", "02, \"02\"", "2026-05-01, \"2026-05-01\""})
+    void webhookHasTheVersionThatItsProviderNames(@Nullable String given, @Nullable String expected) {
+        ValidEvent event = valid(readWebhook(given == null ? Map.of() : Map.of("schemaversion", given), "{}"));
+
+        assertThat(Objects.toString(event.schemaVersion(), null)).isEqualTo(expected);
+    }
+
+    @Test
+    void unreadableBodyIsTheFirstReasonOfAWebhook() {
+        assertThat(reasons(readWebhook(Map.of("id", ""), "{"))).containsExactly("malformed-event", "missing-id");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ce-specversion, application/json, [{}], 0",
+        "ce-specversion, application/cloudevents-batch+json, [{}], 1",
+        "other, application/json, [{}], 1",
+        "other, application/json, {}, 0"
+    })
+    void arrayIsSplitUnlessItIsTheDataOfABinaryEvent(String header, String contentType, String body, int events) {
+        Delivery delivery = binary(Map.of(header, "1.0", "Content-Type", contentType), body);
+
+        assertThat(reader(Map.of()).splitBatch(delivery)).hasSize(events).doesNotContainNull();
+    }
+
+    private static ReadResult readWebhook(Map<String, Object> changes, String body) {
+        Map<String, Object> attributes =
+                new HashMap<>(Map.of("specversion", "1.0", "id", "1", "source", "urn:a", "type", "paid"));
+        attributes.putAll(changes);
+        List<Header> headers = List.of(new Header("Content-Type", "application/json"));
+        return reader(attributes).read(new Delivery("provider", headers, body.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static CloudEventReader reader(Map<String, Object> webhookAttributes) {
+        var version = new EventRules.SchemaVersion(JsonPointer.compile("/schemaVersion"), "schemaversion");
+        var rules = new EventRules(new EventRules.Boundary("all", List.of("urn:")), false, false, version);
+        return new CloudEventReader(rules, Map.of("provider", delivery -> webhookAttributes), Set.of());
     }
 }

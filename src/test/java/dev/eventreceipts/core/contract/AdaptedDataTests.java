@@ -31,6 +31,7 @@ class AdaptedDataTests {
             /lines/1/id  | pointer: /no                    | {"lines":[{},{"x":0}],"no":1}   | {"lines":[{},{"x":0,"id":1}],"no":1}
             /lines/0/id  | pointer: /no                    | {"no":1}                        | {"no":1,"lines":[{"id":1}]}
             /users/70001 | pointer: /no                    | {"no":1}                        | {"no":1,"users":{"70001":1}}
+            /users/1000  | pointer: /no                    | {"no":1}                        | {"no":1,"users":{"1000":1}}
             /lines       | pointer: /items                 | {"items":[1,2]}                 | {"items":[1,2],"lines":[1,2]}
             /state       | values: [{from: OK, to: paid}]  | {"state":"OK"}                  | {"state":"paid"}
             """)
@@ -120,6 +121,14 @@ class AdaptedDataTests {
                 + " { field: b, type: any, pointer: /sum/unit, default: EUR }]";
 
         assertThat(send(keys, "{\"sum\":5}")).isEqualTo("{\"sum\":{\"value\":5,\"unit\":\"EUR\"}}");
+    }
+
+    @Test
+    void movedParentDoesNotOverwriteTheDefaultOfItsMember() {
+        String keys = "reads: [{ field: a, type: any, pointer: /sum/unit, default: EUR },"
+                + " { field: b, type: any, pointer: /sum, other-pointers: [/total] }]";
+
+        assertThat(send(keys, "{\"total\":{}}")).isEqualTo("{\"total\":{},\"sum\":{\"unit\":\"EUR\"}}");
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.eventreceipts.core.schema.InvalidContractException;
 import dev.eventreceipts.core.schema.JsonSchema;
 import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.core.schema.SchemaFiles;
+import dev.eventreceipts.fixtures.EventBuilder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -251,5 +252,58 @@ class AvroSchemaTests {
         assertThat(new ContractYaml("", contract.toYaml()).read(texts)).isEqualTo(contract);
         assertThatThrownBy(() -> schema(texts.text("order.avsc"))).hasMessageContaining("my-shop.Money");
         assertThatThrownBy(() -> schema("\"Money\"")).isInstanceOf(InvalidContractException.class);
+    }
+
+    /** The byte 0e is 7. The prefix is a zero byte and a schema id of four bytes. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            version: 2, avro-id: 5          | avro/binary      | 00000000050e | {"n":7}
+            version: 2, avro-id: 5          | avro/binary      | 00000000060e | SCHEMA_VERSION_NOT_ACCEPTED
+            version: 2, avro-id: 5          | avro/binary      | 0000000005   | DATA_VIOLATES_SCHEMA
+            version: 1, avro-id: 5          | avro/binary      | 01000000050e | DATA_VIOLATES_SCHEMA
+            version: 1, dataschema: "urn:a" | avro/binary      | 0e           | {"n":7}
+            version: 1, avro-id: 5          | application/json | 38           | {"n":8}
+            """)
+    void dataIsDecodedWithTheSchemaOfItsVersion(String version, String mediaType, String hex, String expected) {
+        String keys = "accepts: [{ %s, avro: a.avsc }], reads: [{ field: n, type: integer, pointer: '' }]";
+
+        assertThat(evaluate(keys.formatted(version), mediaType, hex)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            accepts: [{ version: 1 }]                    | {}
+            when: [id=*]                                 | {}
+            when: [/n=7]                                 | SCHEMA_VERSION_NOT_ACCEPTED
+            reads: [{ field: n, type: any, default: 1 }] | SCHEMA_VERSION_NOT_ACCEPTED
+            accepts: [{ version: 1, schema: a.json }]    | SCHEMA_VERSION_NOT_ACCEPTED
+            """)
+    void consumerNeedsAnAvroSchemaOnlyIfItReadsTheData(String keys, String expected) {
+        assertThat(evaluate(keys, "avro/binary", "00000000050e")).isEqualTo(expected);
+    }
+
+    @Test
+    void versionListsBothOfItsSchemaFiles() {
+        ConsumerContract contract = contract("accepts: [{ version: 1, schema: a.json, avro: a.avsc, avro-id: 5 }]");
+
+        assertThat(contract.acceptedVersions().get(0).schemaLocations()).containsExactly("a.json", "a.avsc");
+    }
+
+    private static ConsumerContract contract(String keys) {
+        return new ContractYaml("", "{ id: a, types: [a], %s }".formatted(keys))
+                .read(file -> file.endsWith(".avsc") ? "\"int\"" : "{}");
+    }
+
+    /** Returns the projection, or the reason for the rejection. */
+    private static String evaluate(String keys, String mediaType, String hex) {
+        byte[] data = HexFormat.of().parseHex(hex);
+        EventBuilder event = new EventBuilder().datacontenttype(mediaType).data(data);
+        if (mediaType.endsWith("json")) {
+            event = event.json(JsonMapper.shared().readTree(data));
+        }
+        Verdict verdict = contract(keys).verdict(event.build());
+        return verdict instanceof Verdict.Rejected rejected
+                ? rejected.violations().get(0).reason().name()
+                : ((Verdict.Accepted) verdict).projection();
     }
 }

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.core.JsonPointer;
 
 /** A comparison needs its value, and a condition that cannot work does not load. */
 class ConditionTests {
@@ -98,6 +99,14 @@ class ConditionTests {
         assertThat(describe(verdict("/status?!=void", STATUS, "{}"))).isEqualTo("missing-data-status");
         assertThat(describe(verdict("/status?=paid", STATUS, "{\"status\":\"PAID\"}")))
                 .isEqualTo("invalid-data-status");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/label/name, true", "/label, true", "/lab, false", "/label/id, false"})
+    void conditionLooksAtItsValueAndItsParents(String pointer, boolean expected) {
+        ContractPart part = contract("/label/name=bug", "").parts().get(0);
+
+        assertThat(part.when().get(0).looksAt(JsonPointer.compile(pointer))).isEqualTo(expected);
     }
 
     @ParameterizedTest

@@ -142,6 +142,26 @@ class ContractYamlTests {
         assertInvalid(yaml.formatted(adapter, type), "line 3, column 55: multiply " + problem);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a   | avro-id: 7                                   | needs the key avro
+            a   | avro: a.avsc                                 | needs avro-id or dataschema
+            a   | name: ""                                     | : name
+            a   | name: x }, { version: 2, name: x             | name x is used twice
+            a   | adapt: [{ field: f }]                        | needs pointer, values or multiply
+            a   | adapt: [{ field: f, values: [{ from: 1 }] }] | to is missing
+            a   | adapt: [{ field: f, multiply: 2 }, { field: f, multiply: 3 }] | field f is used twice
+            a*b | name: x                                      | may have a * only at the end
+            ""  | name: x                                      | : types
+            """)
+    void incompleteOrAmbiguousTypeOrVersionIsReported(String type, String keys, String problem) {
+        String yaml = "{ id: a, types: [%s], accepts: [{ version: 1, %s }], reads: [{ field: f, type: any }] }";
+
+        assertThatExceptionOfType(InvalidContractException.class)
+                .isThrownBy(() -> new ContractYaml("", yaml.formatted(type, keys)).read(file -> "\"int\""))
+                .withMessageContaining(problem);
+    }
+
     private static void assertInvalid(String yaml, String message) {
         assertThatExceptionOfType(InvalidContractException.class)
                 .isThrownBy(() -> read(yaml))

@@ -63,6 +63,35 @@ class ProviderDefinitionTests {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            {"at":1700000000}  | accepted
+            {"at":"yesterday"} | expired-signature
+            {}                 | no-credentials
+            """)
+    void signedBodyNeedsAReadableTimestamp(String body, String expected) {
+        ProviderDefinition webhook = define(
+                Map.of("signature.header", "X-Hmac", "signature.value", "{base64}", "signature.timestamp", "{/at}"));
+        IncomingWebhook request = request(Map.of("X-Hmac", sign("made-up-secret".getBytes(UTF_8), body)), body);
+        Instant now = Instant.ofEpochSecond(1_700_000_000);
+
+        var failure = webhook.verifier().verify(request, List.of("made-up-secret"), now);
+
+        assertThat(failure == null ? "accepted" : failure.reason()).isEqualTo(expected);
+    }
+
+    @Test
+    void schemeIsSkippedOnlyIfTheSecretsAreForTheOtherScheme() {
+        ProviderDefinition webhook = define(Map.of(
+                "signature.header", "X-Ed25519", "signature.algorithm", "Ed25519", "other-signature.header", "X-Hmac"));
+        IncomingWebhook request = request(Map.of("X-Ed25519", "00"), "{}");
+
+        assertThat(webhook.verifier().verify(request, List.of("made-up-secret"), Instant.EPOCH))
+                .hasFieldOrPropertyWithValue("reason", "no-credentials");
+        assertThat(webhook.verifier().verify(request, List.of(), Instant.EPOCH))
+                .hasFieldOrPropertyWithValue("reason", "wrong-signature");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             stripe    | whsec_${UNSET}                    | has a placeholder
             stripe    | whsec_$STRIPE_SECRET              | has a placeholder
             stripe    | $(STRIPE_SECRET)                  | has a placeholder
