@@ -77,7 +77,11 @@ class ProducerPages {
     /** @param name null for the event types of all producers, also of those that are no longer configured */
     @GetMapping("/console/producer")
     String producer(@RequestParam(required = false) @Nullable String name, OffsetPaging paging, Model model) {
-        model.addAttribute("name", name).addAttribute("types", types.findOfProducer(name));
+        List<EventTypeService.EventType> all = types.findOfProducer(name);
+        List<TypeSummary> shown = TypeSummary.ofLatest(all);
+        model.addAttribute("name", name)
+                .addAttribute("types", shown)
+                .addAttribute("omittedTypes", all.size() - shown.size());
         if (name != null) {
             Producer producer = producers.find(name).orElseThrow(() -> ProblemException.notFound("producer"));
             List<RejectionCause> unhandled = rejections.findUnhandled(name);
@@ -102,7 +106,9 @@ class ProducerPages {
     @GetMapping("/console/types")
     String type(@RequestParam String type, Model model) {
         String filter = TextFilter.escape(type);
-        model.addAttribute("name", type).addAttribute("typeFilter", filter).addAttribute("types", types.find(filter));
+        model.addAttribute("name", type)
+                .addAttribute("typeFilter", filter)
+                .addAttribute("types", TypeSummary.ofLatest(types.find(filter)));
         return "type";
     }
 

@@ -83,7 +83,8 @@ public final class Ids {
             Stream<String> extensions) {
         return id(event.source(), event.id(), parts -> {
             addContent(event, data, parts.text(producer).text(consumer).text(event.dataschema()));
-            violations.forEach(violation -> parts.text(violation.code()));
+            // How many violations a JSON Schema reports may change with a release, so each reason counts once.
+            violations.stream().map(Violation::code).distinct().forEach(parts::text);
             if (event.isVersionFromExtension()) {
                 parts.json(event.versionOrFirst());
             }

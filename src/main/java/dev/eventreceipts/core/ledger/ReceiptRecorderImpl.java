@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +53,8 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
     private final GroupQueue queue = new GroupQueue();
     private final List<Thread> threads = new ArrayList<>();
 
-    private volatile boolean isDatabaseAvailable = true;
+    /** The kinds of failures that were logged in the current outage; empty while the database is available. */
+    private final Set<Class<?>> loggedFailures = ConcurrentHashMap.newKeySet();
 
     ReceiptRecorderImpl(
             Database database,
@@ -194,17 +196,17 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
         }
     }
 
+    /** Logs each kind of failure once. During a restore, for example, first a table is missing and then its key. */
     private void logUnavailable(NestedRuntimeException failure) {
-        if (isDatabaseAvailable) {
-            isDatabaseAvailable = false;
-            String reason = failure.getMostSpecificCause().getMessage();
-            log.warn("The database does not record deliveries, which are answered 503: {}", reason);
+        Throwable cause = failure.getMostSpecificCause();
+        if (loggedFailures.add(cause.getClass())) {
+            log.warn("The database does not record deliveries, which are answered 503: {}", cause.getMessage());
         }
     }
 
     private void logRecovery() {
-        if (!isDatabaseAvailable) {
-            isDatabaseAvailable = true;
+        if (!loggedFailures.isEmpty()) {
+            loggedFailures.clear();
             log.info("The database records deliveries again");
         }
     }

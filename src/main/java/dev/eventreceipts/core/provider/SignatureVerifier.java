@@ -35,8 +35,9 @@ public final class SignatureVerifier {
 
     private static final Pattern SPACES = Pattern.compile(" +");
 
-    private static final Failure EXPIRED =
-            new Failure("expired-signature", "The signature is too old, or from the future: check the sender's clock.");
+    private static final Failure EXPIRED = new Failure(
+            "expired-signature",
+            "The signature is too old, or from the future: check the sender's clock and the receiver's.");
 
     private static final Failure OTHER_KIND =
             new Failure("wrong-signature", "The signature was made for another kind of webhook.");

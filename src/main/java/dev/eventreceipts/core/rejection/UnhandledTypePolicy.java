@@ -78,6 +78,7 @@ public class UnhandledTypePolicy implements SmartInitializingSingleton {
             database.runInWriteTransaction(() -> database.shared()
                     .insertMissing(
                             "insert into event_receipts_dismissed_type (producer, type, dismissed_at) values (?, ?, ?)",
+                            "producer, type, dismissed_at",
                             Collections.singletonList(row)));
             loadDismissals();
         }

@@ -10,8 +10,8 @@ public enum GapCause {
             + " until you raise that limit or remove the message from its queue."),
     FOREIGN_SOURCE("An event had a source that the producer may not use (403). The log names it."),
     NOT_REDELIVERED("GitHub lists deliveries that have not arrived, and has not redelivered them."),
-    REMOVED_BY_KAFKA("Kafka has removed records before they were read, usually because their retention had passed."
-            + " The log has their partitions and offsets.");
+    REMOVED_BY_KAFKA("Kafka has removed records before they were read, usually because their retention had passed,"
+            + " or it has lost the consumer group's offsets. The log has the partitions and offsets.");
 
     private final String explanation;
 

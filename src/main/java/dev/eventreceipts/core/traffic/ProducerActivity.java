@@ -210,6 +210,7 @@ public class ProducerActivity implements AutoCloseable {
         database.shared()
                 .insertMissing(
                         "insert into event_receipts_producer (name, created_at) values (?, ?)",
+                        "name",
                         List.<@Nullable Object[]>of(row));
         return lock(producer);
     }

@@ -255,6 +255,7 @@ public class TrafficCounter implements AutoCloseable {
         dialect.insertMissing(
                 connection,
                 INSERT_KIND,
+                "id",
                 missing.values().stream().map(TrafficCounter::toRow).toList());
     }
 
@@ -296,7 +297,10 @@ public class TrafficCounter implements AutoCloseable {
             additions.add(new Object[] {amount, minute.id, minute.measure.name(), minute.name});
         });
         dialect.insertMissing(
-                jdbc, "insert into event_receipts_traffic_minute (id, measure, name) values (?, ?, ?)", keys);
+                jdbc,
+                "insert into event_receipts_traffic_minute (id, measure, name) values (?, ?, ?)",
+                "id, measure, name",
+                keys);
         jdbc.batchUpdate(
                 "update event_receipts_traffic_minute set total = total + ? where id = ? and measure = ? and name = ?",
                 additions);

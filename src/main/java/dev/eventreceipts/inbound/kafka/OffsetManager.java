@@ -1,6 +1,7 @@
 package dev.eventreceipts.inbound.kafka;
 
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
+import dev.eventreceipts.core.producer.Shard;
 import dev.eventreceipts.core.traffic.ProducerActivity;
 import java.util.Collection;
 import java.util.HashMap;
@@ -24,7 +25,7 @@ import org.springframework.kafka.listener.ConsumerAwareRebalanceListener;
  */
 final class OffsetManager implements ConsumerAwareRebalanceListener {
 
-    /** The values of {@code auto.offset.reset}. Here they apply only to a new group. */
+    /** The values of {@code auto.offset.reset}. Here they apply only to a group that is new or has lost its offsets. */
     enum Reset {
         EARLIEST,
         LATEST,
@@ -58,17 +59,59 @@ final class OffsetManager implements ConsumerAwareRebalanceListener {
     }
 
     /**
-     * Commits the starting offsets of partitions that the group has never read. Without a committed offset, the group
-     * would not notice if Kafka deleted records before the first one was read.
+     * Commits the starting offsets of partitions that have none. Without a committed offset, the group would not notice
+     * if Kafka deleted records before the first one was read.
      */
     @Override
     public void onPartitionsAssigned(Consumer<?, ?> consumer, Collection<TopicPartition> partitions) {
         var committed = consumer.committed(Set.copyOf(partitions));
-        List<TopicPartition> unread =
+        List<TopicPartition> withoutOffset =
                 partitions.stream().filter(each -> committed.get(each) == null).toList();
-        if (!unread.isEmpty() && reset != Reset.NONE) {
-            moveTo(consumer, reset == Reset.LATEST ? consumer.endOffsets(unread) : consumer.beginningOffsets(unread));
+        if (!withoutOffset.isEmpty() && reset != Reset.NONE) {
+            start(consumer, withoutOffset);
         }
+        int count = consumer.partitionsFor(topic.name()).size();
+        noteIfStarted(count, consumer.committed(Set.copyOf(listOwnPartitions(count))));
+    }
+
+    /**
+     * Chooses where partitions without an offset start. Once the group has had all its offsets, it is not new: either a
+     * partition was added, and all its records are wanted, or Kafka has forgotten the offset.
+     */
+    private void start(Consumer<?, ?> consumer, List<TopicPartition> partitions) {
+        int started = guard.findStartedPartitions();
+        boolean isNewGroup = started == 0;
+        Map<TopicPartition, Long> starts = new HashMap<>(consumer.beginningOffsets(partitions));
+        if (reset == Reset.LATEST) {
+            starts.putAll(consumer.endOffsets(partitions.stream()
+                    .filter(each -> isNewGroup || each.partition() < started)
+                    .toList()));
+        }
+        long withGap = starts.values().stream().filter(offset -> offset > 0).count();
+        if (!isNewGroup && withGap > 0) {
+            // The number of unread records is unknown, so each partition counts as one.
+            activity.storeRemovedRecords(topic.name(), withGap);
+            log.warn(
+                    "The group {} lacks offsets, so reading continues at {}. Earlier records may not have been read",
+                    guard.group(),
+                    starts);
+        }
+        moveTo(consumer, starts);
+    }
+
+    /** Stores the topic's number of partitions if the group has an offset for each of those that it reads. */
+    void noteIfStarted(int partitions, Map<TopicPartition, OffsetAndMetadata> committed) {
+        boolean hasAllOffsets = listOwnPartitions(partitions).stream().allMatch(each -> committed.get(each) != null);
+        if (hasAllOffsets && partitions > guard.findStartedPartitions()) {
+            guard.storeStartedPartitions(partitions);
+        }
+    }
+
+    /** The partitions that this database reads if the topic has so many. */
+    List<TopicPartition> listOwnPartitions(int count) {
+        return Objects.requireNonNullElse(topic.parseShard(), Shard.WHOLE_TOPIC).partitions(count).stream()
+                .map(partition -> new TopicPartition(topic.name(), partition))
+                .toList();
     }
 
     /**

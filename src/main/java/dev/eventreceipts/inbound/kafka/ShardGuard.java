@@ -124,6 +124,24 @@ final class ShardGuard {
         return Optional.of(conflict.formatted(partitions, first.partitions(), topic.name()));
     }
 
+    /** How many partitions the topic had when the group last had all its offsets; 0 if it has never had them. */
+    int findStartedPartitions() {
+        return database.shared()
+                .sql("select started_partitions from event_receipts_topic where name = ?")
+                .param(topic.name())
+                .query(Integer.class)
+                .optional()
+                .orElse(0);
+    }
+
+    /** Never lowers the number, because an instance may not have noticed new partitions yet. */
+    void storeStartedPartitions(int partitions) {
+        String update =
+                "update event_receipts_topic set started_partitions = ? where name = ? and started_partitions < ?";
+        database.runInWriteTransaction(
+                () -> database.shared().jdbc().update(update, partitions, topic.name(), partitions));
+    }
+
     private Optional<FirstRead> find() {
         return database
                 .shared()
@@ -142,6 +160,7 @@ final class ShardGuard {
         database.runInWriteTransaction(() -> database.shared()
                 .insertMissing(
                         "insert into event_receipts_topic (name, shard, partitions, owner) values (?, ?, ?, ?)",
+                        "name",
                         List.<@Nullable Object[]>of(row)));
         return find().orElseThrow();
     }

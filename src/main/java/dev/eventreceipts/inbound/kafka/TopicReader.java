@@ -19,7 +19,6 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -283,9 +282,8 @@ final class TopicReader {
             if (conflict.isPresent()) {
                 return conflict.map(advice -> new Problem(advice, true));
             }
-            brokers.requireLeaders(Objects.requireNonNullElse(shard, Shard.WHOLE_TOPIC).partitions(partitions).stream()
-                    .map(partition -> new TopicPartition(topic.name(), partition))
-                    .toList());
+            offsets.noteIfStarted(partitions, committed); // The database may have failed at the last assignment.
+            brokers.requireLeaders(offsets.listOwnPartitions(partitions));
             return findRecentFailure(now);
         } catch (CompletionException | KafkaException e) {
             Throwable failure = e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;

@@ -68,7 +68,7 @@ class RedeliveryTables implements IncidentDetector {
             insertMissing("""
                     insert into event_receipts_redelivery
                         (producer, first_used_at, began_at, listed_until, reliable_from, next_step_at)
-                    values (?, ?, ?, ?, ?, ?)""", Stream.of(List.of(producer, start, start, start, start, start)));
+                    values (?, ?, ?, ?, ?, ?)""", "producer", Stream.of(List.of(producer, start, start, start, start, start)));
         }
         Instant lease = now.plus(LEASE);
         return found.filter(check -> !check.nextStepAt.isAfter(now) && update(check, "next_step_at = ?", lease))
@@ -123,6 +123,7 @@ class RedeliveryTables implements IncidentDetector {
     void addMissed(Check check, List<Item> items) {
         insertMissing(
                 "insert into event_receipts_missed_delivery (producer, guid, delivery_id, delivered_at) values (?, ?, ?, ?)",
+                "producer, guid",
                 items.stream()
                         .map(item -> List.of(check.producer, item.guid(), item.id(), timestamp(item.deliveredAt()))));
     }
@@ -184,9 +185,9 @@ class RedeliveryTables implements IncidentDetector {
         return database.inWriteTransaction(() -> database.shared().jdbc().update(sql, values));
     }
 
-    private void insertMissing(String insert, Stream<List<Object>> rows) {
+    private void insertMissing(String insert, String key, Stream<List<Object>> rows) {
         List<@Nullable Object[]> values =
                 rows.<@Nullable Object[]>map(List::toArray).toList();
-        database.runInWriteTransaction(() -> database.shared().insertMissing(insert, values));
+        database.runInWriteTransaction(() -> database.shared().insertMissing(insert, key, values));
     }
 }

@@ -64,7 +64,7 @@ class IncidentTable {
         this.database = database;
         this.jdbc = JdbcClient.create(database.shared().jdbc());
         this.clock = clock;
-        database.shared().insertIfEmpty("event_receipts_watcher", "id, version", 1, 0);
+        database.shared().insertIfEmpty("event_receipts_watcher", "id", "id, version", 1, 0);
     }
 
     Optional<Incident> find(UUID id) {

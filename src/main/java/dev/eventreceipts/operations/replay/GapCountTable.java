@@ -52,7 +52,9 @@ class GapCountTable {
                 update event_receipts_gap_count set total = ?, complete = ?, warning = ?, last_replay_at = ?
                 where consumer = ? and cause = ? and (total > 0 or not complete)""";
         return database.inWriteTransaction(() -> {
-            database.shared().insertMissing(insert, List.<@Nullable Object[]>of(new Object[] {consumer, cause}));
+            database.shared()
+                    .insertMissing(
+                            insert, "consumer, cause", List.<@Nullable Object[]>of(new Object[] {consumer, cause}));
             int updated = database.shared()
                     .jdbc()
                     .update(

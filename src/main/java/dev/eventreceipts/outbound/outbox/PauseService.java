@@ -95,7 +95,8 @@ public class PauseService implements SmartInitializingSingleton {
                 "update event_receipts_pause set paused = ?, retry_due = ?, operator = ?, reason = ?, changed_at = current_timestamp where consumer = ? and paused <> ?";
         database.runInWriteTransaction(() -> {
             if (isPaused) {
-                database.shared().insertMissing(insert, List.<@Nullable Object[]>of(new Object[] {consumer}));
+                database.shared()
+                        .insertMissing(insert, "consumer", List.<@Nullable Object[]>of(new Object[] {consumer}));
             }
             if (jdbc.update(update, isPaused, !isPaused, operator, reason, consumer, isPaused) > 0) {
                 audit.add(

@@ -198,7 +198,7 @@ public class Sequencer {
             return true;
         }
         String insert = "insert into event_receipts_sequencer (consumer) values (?)";
-        database.shared().insertMissing(insert, Collections.singletonList(new Object[] {consumer}));
+        database.shared().insertMissing(insert, "consumer", Collections.singletonList(new Object[] {consumer}));
         return false;
     }
 

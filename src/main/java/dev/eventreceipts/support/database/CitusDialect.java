@@ -54,7 +54,7 @@ final class CitusDialect extends PostgresDialect {
      */
     @Override
     public void insertMissing(JdbcTemplate jdbc, Rows<?> rows) {
-        insertMissing(jdbc, rows.insertOneSql(), rows.parametersOfEachRow());
+        insertMissing(jdbc, rows.insertOneSql(), rows.keyColumn(), rows.parametersOfEachRow());
     }
 
     /**

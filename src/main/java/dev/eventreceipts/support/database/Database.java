@@ -85,7 +85,7 @@ public class Database implements AutoCloseable {
                 : choosePostgresDialect(jdbc, schema, settings.allowFsyncOff() || isTest);
         this.shared = new SqlWriter(dialect, dataSource, MAX_IDLE_TIME);
         dialect.ensureDurability(jdbc);
-        shared.insertIfEmpty("event_receipts_turn", "id", 1);
+        shared.insertIfEmpty("event_receipts_turn", "id", "id", 1);
         var manager = (JpaTransactionManager) Objects.requireNonNull(transactions.getTransactionManager());
         manager.setJpaDialect(new TransactionSettings(dialect));
 

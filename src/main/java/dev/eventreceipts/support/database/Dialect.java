@@ -95,8 +95,8 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
     /** See {@link SqlWriter#insertMissing(Rows)}. */
     void insertMissing(JdbcTemplate jdbc, Rows<?> rows);
 
-    /** See {@link SqlWriter#insertMissing(String, List)}. */
-    void insertMissing(JdbcTemplate jdbc, String insert, List<@Nullable Object[]> rows);
+    /** See {@link SqlWriter#insertMissing(String, String, List)}. */
+    void insertMissing(JdbcTemplate jdbc, String insert, String key, List<@Nullable Object[]> rows);
 
     /** See {@link SqlWriter#update}. */
     <T> void update(SqlWriter writer, Rows<T> rows, String assignments);

@@ -160,7 +160,7 @@ final class H2Dialect implements Dialect {
     }
 
     @Override
-    public void insertMissing(JdbcTemplate jdbc, String insert, List<@Nullable Object[]> rows) {
+    public void insertMissing(JdbcTemplate jdbc, String insert, String key, List<@Nullable Object[]> rows) {
         for (Object[] row : rows) {
             try {
                 jdbc.update(insert, row);

@@ -243,12 +243,20 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
         String unnested = rows.arrayPlaceholders().stream()
                 .map(array -> "unnest(" + array + ")")
                 .collect(Collectors.joining(", ", "(select ", ")"));
-        return rows.insertSql(unnested) + " " + restOfSelect + " on conflict do nothing";
+        return rows.insertSql(unnested) + " " + restOfSelect + skipExisting(rows.keyColumn());
+    }
+
+    /**
+     * Names the key, so that the insert fails if the table has lost it. A plain {@code on conflict do nothing} would
+     * then insert duplicates.
+     */
+    private static String skipExisting(String key) {
+        return " on conflict (" + key + ") do nothing";
     }
 
     @Override
-    public void insertMissing(JdbcTemplate jdbc, String insert, List<@Nullable Object[]> rows) {
-        jdbc.batchUpdate(insert + " on conflict do nothing", rows);
+    public void insertMissing(JdbcTemplate jdbc, String insert, String key, List<@Nullable Object[]> rows) {
+        jdbc.batchUpdate(insert + skipExisting(key), rows);
     }
 
     @Override

@@ -18,6 +18,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Fails a commit that no standby has confirmed, and repeats an auto-committed statement that could not be serialized.
+ * It also explains the failure of an insert into a table that lacks its key.
  */
 final class PostgresTemplate extends JdbcTemplate {
 
@@ -28,6 +29,9 @@ final class PostgresTemplate extends JdbcTemplate {
     private static final String WARNING = "01000";
 
     private static final String SERIALIZATION_FAILURE = "40001";
+
+    /** The SQL state of an {@code on conflict} that names a key which the table does not have. */
+    private static final String NO_SUCH_KEY = "42P10";
 
     private final Dialect dialect;
     private final Duration maxIdleTime;
@@ -50,6 +54,17 @@ final class PostgresTemplate extends JdbcTemplate {
                 throw new DataAccessResourceFailureException("No standby has confirmed the commit", warning);
             }
         }
+    }
+
+    @Override
+    protected DataAccessException translateException(String task, @Nullable String sql, SQLException failure) {
+        if (!NO_SUCH_KEY.equals(failure.getSQLState())) {
+            return super.translateException(task, sql, failure);
+        }
+        // The exception has no cause, because the log shows only the message of the innermost one.
+        return new DataAccessResourceFailureException(
+                "A table whose name begins with event_receipts_ lacks its primary key, so duplicates would not be"
+                        + " recognized. A restore may be unfinished or may have failed; see the runbook database-restored");
     }
 
     @Override

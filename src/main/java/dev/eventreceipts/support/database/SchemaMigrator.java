@@ -97,15 +97,15 @@ final class SchemaMigrator {
                         "Grant it, or set spring.flyway.user and spring.flyway.password to a user who may create tables."
                                 + " The tables are created in the first schema of the search path, which you can choose"
                                 + " with currentSchema in spring.datasource.url. Never use a schema that Supabase or"
-                                + " PostgREST exposes, because its readers would get payloads and the console's sessions.");
+                                + " PostgREST exposes, because its readers would get payloads.");
             }
             if (DUPLICATE_TABLE.contains(sqlState(e))) {
                 throw new InvalidSetupException(
                         "The tables of Event Receipts exist, but " + HISTORY
                                 + " does not list the migration that created them.",
                         "Replace the table " + HISTORY + " with the one from the database or backup that the other"
-                                + " tables came from. If you need none of their events, drop all tables whose names"
-                                + " begin with event_receipts_ instead.");
+                                + " tables came from. If an administrator creates the tables, they must do so with Flyway;"
+                                + " see \"For database administrators\" in the manual's page deployment.md.");
             }
             throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
         }
@@ -174,10 +174,10 @@ final class SchemaMigrator {
         for (MigrationInfo applied : history.applied()) {
             if (!applied.isChecksumMatching()) {
                 throw new InvalidSetupException(
-                        ("The database was created by an earlier build of Event Receipts, and cannot be upgraded: its"
+                        ("The database was created by another build of Event Receipts, and cannot be upgraded: its"
                                         + " migration %s differs from this version's. Nothing was changed.")
                                 .formatted(applied.getVersion()),
-                        "Use an empty database or schema, or drop all tables whose names begin with event_receipts_.");
+                        "Deploy the build that has created the database, and keep its tables. If both builds are published releases, report this as a bug.");
             }
         }
     }

@@ -33,7 +33,11 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.context.request.WebRequest;
 import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
 import org.springframework.web.servlet.mvc.method.annotation.ResponseEntityExceptionHandler;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.InputCoercionException;
 import tools.jackson.core.exc.StreamReadException;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /**
@@ -156,7 +160,11 @@ class ApiErrorHandler extends ResponseEntityExceptionHandler {
             return unknown.getKnownPropertyIds().stream()
                     .map(String::valueOf)
                     .sorted()
-                    .collect(Collectors.joining(", ", "The request body has an unknown member; allowed are ", "."));
+                    .collect(
+                            Collectors.joining(", ", nameMember(unknown) + " is an unknown member; allowed are ", "."));
+        }
+        if (e.getCause() instanceof JacksonException invalid && isAboutValue(invalid)) {
+            return nameMember(invalid) + " must be " + describeExpected(invalid) + ".";
         }
         if (e.getCause() instanceof StreamReadException syntax && syntax.getLocation() != null) {
             return "The request body is not valid JSON. The first error is at line "
@@ -166,5 +174,23 @@ class ApiErrorHandler extends ResponseEntityExceptionHandler {
         return e instanceof HttpMessageNotReadableException
                 ? "The request body is not valid JSON, or does not have the documented members."
                 : null;
+    }
+
+    private static boolean isAboutValue(JacksonException e) {
+        return !e.getPath().isEmpty() && (e instanceof DatabindException || e instanceof InputCoercionException);
+    }
+
+    private static String describeExpected(JacksonException e) {
+        Class<?> type = e instanceof MismatchedInputException mismatch ? mismatch.getTargetType() : null;
+        String format = type == null ? null : FORMATS.get(ClassUtils.resolvePrimitiveIfNecessary(type));
+        return Objects.requireNonNullElse(format, "a value of its documented type and range");
+    }
+
+    /** Names the member at which reading has failed, such as {@code events.from}. It quotes only plain names. */
+    private static String nameMember(JacksonException e) {
+        return e.getPath().stream()
+                .map(step -> Objects.toString(step.getPropertyName(), String.valueOf(step.getIndex())))
+                .map(name -> name.matches("[\\w-]{1,50}") ? name : "…")
+                .collect(Collectors.joining("."));
     }
 }

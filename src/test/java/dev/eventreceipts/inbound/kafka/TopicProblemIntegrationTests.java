@@ -213,6 +213,78 @@ class TopicProblemIntegrationTests {
         }
     }
 
+    @Test
+    void withLatestOnlyANewGroupSkipsRecordsAndAnAddedPartitionIsReadWhole() throws Exception {
+        broker.addTopics("added");
+        String database = PostgresServer.newDatabase();
+        String topic = "topics.added.group=added";
+        String latest = "spring.kafka.consumer.auto-offset-reset=latest";
+        List<String> old = List.of(send("added", 0), send("added", 1));
+        try (RunningReceiver failed = start(database, topic, latest, "spring.kafka.bootstrap-servers=127.0.0.1:1")) {
+            await().until(() -> !failed.bean(JdbcTemplate.class)
+                    .queryForList("select name from event_receipts_topic")
+                    .isEmpty());
+        }
+        // Another instance has just started with its own partition.
+        admin.alterConsumerGroupOffsets("added", Map.of(new TopicPartition("added", 0), new OffsetAndMetadata(1)))
+                .all()
+                .get();
+        readOneRecord(database, "added", latest);
+
+        admin.createPartitions(Map.of("added", NewPartitions.increaseTo(3)))
+                .all()
+                .get();
+        String first = send("added", 2);
+
+        try (RunningReceiver restarted = start(database, topic, latest)) {
+            await().until(() -> committed("added").size() == 3);
+            String second = send("added", 2);
+            await().until(() -> isRecorded(restarted, second));
+            assertThat(isRecorded(restarted, first)).isTrue();
+            assertThat(old).noneMatch(id -> isRecorded(restarted, id));
+            assertThat(incidents(restarted)).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"earliest, 0, true, 0", "earliest, 2, false, 1", "latest, 0, false, 1"})
+    void forgottenOffsetsOpenAnIncidentUnlessReadingStartsAtZero(
+            String reset, int removed, boolean isRead, int incidents) throws Exception {
+        String topic = "forgotten-" + reset + removed;
+        String setting = "spring.kafka.consumer.auto-offset-reset=" + reset;
+        String database = PostgresServer.newDatabase();
+        broker.addTopics(topic);
+        readOneRecord(database, topic, setting);
+        String duringDowntime = send(topic, 0);
+        admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(removed)))
+                .all()
+                .get();
+        await().until(() -> countMembers(topic) == 0);
+        admin.deleteConsumerGroups(List.of(topic)).all().get();
+
+        try (RunningReceiver restarted = start(database, "topics.%1$s.group=%1$s".formatted(topic), setting)) {
+            awaitNewRecord(restarted, topic);
+
+            assertThat(isRecorded(restarted, duringDowntime)).isEqualTo(isRead);
+            assertThat(incidents(restarted))
+                    .hasSize(incidents)
+                    .allSatisfy(incident -> assertThat(summarize(incident)).contains("events-missing topic:" + topic));
+        }
+    }
+
+    /** Runs an instance, whose group has the name of the topic, until it has read a new record. */
+    private static void readOneRecord(String database, String topic, String setting) {
+        try (RunningReceiver receiver = start(database, "topics.%1$s.group=%1$s".formatted(topic), setting)) {
+            awaitNewRecord(receiver, topic);
+        }
+    }
+
+    private static void awaitNewRecord(RunningReceiver receiver, String topic) {
+        await().until(() -> committed(topic).size() == 2);
+        String id = send(topic, 0);
+        await().until(() -> isRecorded(receiver, id));
+    }
+
     /** Both a rebalance and a stop take the partition from a consumer that has polled, but not stored, its records. */
     @Test
     void recordsThatCannotBeStoredAreNotCommitted(CapturedOutput output) throws Exception {

@@ -42,6 +42,17 @@ class SearchTextTests {
         assertThat(search.isIn(text)).isFalse();
     }
 
+    /**
+     * The row of an unfinished erasure has these values. If a release changed them, that erasure would find nothing.
+     */
+    @Test
+    void storedFormatIsUnchanged() {
+        var stored = new SearchText(
+                11, (short) 7891, "salt", "02f51743fb068b578d5dafe92dd7c99bf5acdf3a55edde42b138b1faf6f9e645");
+
+        assertThat(stored.isIn("from ZOË@MAIL.IO")).isTrue();
+    }
+
     @Test
     void looksIntoEncodedAndCompressedBytes() throws IOException {
         byte[] plain = ("{\"a\":\"" + ADDRESS + "\"}").getBytes(UTF_8);

@@ -52,7 +52,8 @@ class MigrationHistoryIntegrationTests {
                 .isThrownBy(() -> RunningReceiver.start(database.getUrl()).close())
                 .havingRootCause()
                 .isInstanceOf(InvalidSetupException.class)
-                .withMessageContainingAll("earlier build", "Use an empty database");
+                .withMessageContainingAll("another build", "keep its tables")
+                .withMessageNotContaining("drop");
 
         assertThat(readTablesAndHistory(database)).isEqualTo(before);
     }

@@ -199,7 +199,8 @@ class SecurityIntegrationTests {
                     .isEqualTo(401);
             assertNothingIsStored(id);
             assertThat(deliver(event, signed(OLD_SECRET, now - 310, event)).at("/detail"))
-                    .isEqualTo("The signature is too old, or from the future: check the sender's clock.");
+                    .isEqualTo(
+                            "The signature is too old, or from the future: check the sender's clock and the receiver's.");
         }
 
         /** They are in headers there, which nobody has signed. */

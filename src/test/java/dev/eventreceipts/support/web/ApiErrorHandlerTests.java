@@ -144,13 +144,26 @@ class ApiErrorHandlerTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "[", "{\"from\": \"never\"}"})
+    @ValueSource(strings = {"", "[", "7"})
     void bodyThatCannotBeReadIsABadParameter(String body) {
         assertThat(http.post().uri("/things").contentType("application/json").content(body))
                 .hasStatus(400)
                 .bodyJson()
                 .extractingPath("detail")
                 .isEqualTo("The request body is not valid JSON, or does not have the documented members.");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"from": "never"}                 | from must be a time
+            {"version": []}                   | version must be an integer
+            {"version": 99999999999999999999} | version must be a value of its documented type and range
+            """)
+    void errorInABodyNamesItsMember(String body, String detail) {
+        assertThat(http.post().uri("/things").contentType("application/json").content(body))
+                .hasStatus(400)
+                .bodyText()
+                .contains(detail);
     }
 
     @Test
