@@ -40,3 +40,34 @@ jobs:
         with:
           name: reports-${{ matrix.name }}-java-${{ matrix.java }}
           path: target/*-reports
+
+  quick-start:
+    name: The README's commands and the samples
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: .ci/run readme samples
+
+  other-systems:
+    name: core on ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    continue-on-error: true # until these jobs have been seen to pass
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: mvn -B -ntp verify

@@ -177,7 +177,7 @@ final class Exchange {
         } else if (body.has("event")) {
             readEvent(body);
         } else { // The request was not authenticated, was too large, or was a provider's verification of the URL.
-            String reason = "status %d. %s"
+            String reason = "status %s. %s"
                     .formatted(response.getStatus(), body.path("detail").asString("No event."));
             outcomes.add(new ConsumerOutcome("The request", null, Kind.REJECTED, reason));
         }

@@ -9,7 +9,6 @@ import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -53,13 +52,11 @@ final class Database implements AutoCloseable {
     }
 
     private EmbeddedPostgres start() throws IOException {
-        return PostgresServer.builder()
+        return PostgresServer.start(PostgresServer.builder()
                 .setDataDirectory(data)
                 .setCleanDataDirectory(false)
                 .setPort(port)
-                .setServerConfig("fsync", fsync)
-                .setPGStartupWait(Duration.ofMinutes(1))
-                .start();
+                .setServerConfig("fsync", fsync));
     }
 
     /** Stops the server like {@code pg_ctl stop -m immediate}, and starts it again. */

@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpExchange;
 import dev.eventreceipts.faults.KeyLog.Event;
 import dev.eventreceipts.faults.KeyLog.Message;
 import dev.eventreceipts.faults.KeyLog.Violation;
+import dev.eventreceipts.fixtures.KafkaBrokers;
 import dev.eventreceipts.fixtures.PackagedReceiver;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
@@ -96,7 +97,7 @@ class OrderFaultTests {
     @BeforeEach
     void startTargets() throws IOException {
         broker = new EmbeddedKafkaKraftBroker(1, PARTITIONS, TOPICS.toArray(String[]::new));
-        broker.afterPropertiesSet();
+        KafkaBrokers.start(broker);
         server = new WebServer(this::answer);
         configure();
     }

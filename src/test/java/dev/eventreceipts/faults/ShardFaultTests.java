@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.KafkaBrokers;
 import dev.eventreceipts.fixtures.PackagedReceiver;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +46,7 @@ class ShardFaultTests {
 
     @BeforeEach
     void startBroker() throws Exception {
-        broker.afterPropertiesSet();
+        KafkaBrokers.start(broker);
     }
 
     @AfterEach

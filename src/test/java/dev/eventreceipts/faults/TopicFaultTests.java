@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.faults.Proxy.Network;
+import dev.eventreceipts.fixtures.KafkaBrokers;
 import dev.eventreceipts.fixtures.PackagedReceiver;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import java.nio.charset.StandardCharsets;
@@ -46,7 +47,7 @@ class TopicFaultTests {
         int kills = Scale.of(10);
         int events = kills * EVENTS;
         EmbeddedKafkaKraftBroker broker = new EmbeddedKafkaKraftBroker(1, 2, "orders");
-        broker.afterPropertiesSet();
+        KafkaBrokers.start(broker);
         try (Database database = new Database(directory.resolve("postgres"));
                 Proxy proxy = new Proxy(database.port());
                 Producer<byte[], byte[]> producer = new KafkaProducer<>(
@@ -104,7 +105,7 @@ class TopicFaultTests {
     @Tag("short")
     void backlogOfLargeRecordsFitsIntoTheHeap() throws Exception {
         EmbeddedKafkaKraftBroker broker = new EmbeddedKafkaKraftBroker(1, 48, "orders");
-        broker.afterPropertiesSet();
+        KafkaBrokers.start(broker);
         try (Database database = new Database(directory.resolve("postgres"));
                 Producer<byte[], byte[]> producer = new KafkaProducer<>(
                         KafkaTestUtils.producerProps(broker), new ByteArraySerializer(), new ByteArraySerializer())) {

@@ -75,7 +75,7 @@ final class ShardGuard {
      */
     Optional<String> check(Shard shard, int partitions, Map<TopicPartition, OffsetAndMetadata> committed) {
         if (partitions < shard.count()) {
-            return Optional.of("It has fewer partitions (%d) than shards (%d). Use a topic with more partitions."
+            return Optional.of("It has fewer partitions (%s) than shards (%s). Use a topic with more partitions."
                     .formatted(partitions, shard.count()));
         }
         List<String> owners = committed.entrySet().stream()
@@ -117,10 +117,10 @@ final class ShardGuard {
         if (first.partitions() == partitions) {
             return Optional.empty();
         }
-        String conflict = "It has %1$d partitions instead of %2$d, so events can overtake earlier events of their key."
+        String conflict = "It has %1$s partitions instead of %2$s, so events can overtake earlier events of their key."
                 + " Unless both numbers are multiples of the number of shards, some keys also belong to another database now,"
                 + " where an event that is sent again has a second effect. The records wait in Kafka. To accept that and continue, run in each database:"
-                + " update event_receipts_topic set partitions = %1$d where name = '%3$s'";
+                + " update event_receipts_topic set partitions = %1$s where name = '%3$s'";
         return Optional.of(conflict.formatted(partitions, first.partitions(), topic.name()));
     }
 

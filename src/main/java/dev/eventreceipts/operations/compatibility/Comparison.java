@@ -17,6 +17,7 @@ import dev.eventreceipts.operations.compatibility.CompatibilityReport.Sample;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -122,19 +123,22 @@ final class Comparison {
     private Optional<String> describeLoss() {
         List<String> sentences = new ArrayList<>();
         if (current != null && !lost.isEmpty()) {
-            sentences.add("%,d of %,d events that are accepted today would no longer reach %s: %s."
-                    .formatted(
-                            lost.values().stream().mapToLong(Long::longValue).sum(),
-                            reaching,
-                            Objects.requireNonNullElse(current.deliverTo(), current.id()),
-                            lost.entrySet().stream()
-                                    .map(each -> "%,d %s".formatted(each.getValue(), each.getKey()))
-                                    .collect(Collectors.joining(", "))));
+            sentences.add(String.format(
+                    Locale.US,
+                    "%,d of %,d events that are accepted today would no longer reach %s: %s.",
+                    lost.values().stream().mapToLong(Long::longValue).sum(),
+                    reaching,
+                    Objects.requireNonNullElse(current.deliverTo(), current.id()),
+                    lost.entrySet().stream()
+                            .map(each -> String.format(Locale.US, "%,d %s", each.getValue(), each.getKey()))
+                            .collect(Collectors.joining(", "))));
         }
         if (othersRejected > 0) {
-            sentences.add(
-                    "%s would reject %,d events that are accepted today, although it filters them or does not subscribe to them."
-                            .formatted(candidate.id(), othersRejected));
+            sentences.add(String.format(
+                    Locale.US,
+                    "%s would reject %,d events that are accepted today, although it filters them or does not subscribe to them.",
+                    candidate.id(),
+                    othersRejected));
         }
         return sentences.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", sentences));
     }
@@ -146,7 +150,7 @@ final class Comparison {
     private String describeSample() {
         long tried = countAccepted();
         if (sampledFrom > tried) {
-            return " The check tried %,d of about %,d accepted events.".formatted(tried, sampledFrom);
+            return String.format(Locale.US, " The check tried %,d of about %,d accepted events.", tried, sampledFrom);
         }
         return complete ? "" : " Some older events were not tried.";
     }
@@ -239,17 +243,20 @@ final class Comparison {
         } else if (stillRejected.count() > 0) {
             verdict = Result.STILL_REJECTS;
         }
-        String summary = "Of %,d rejected events, %s and %s. Of %,d accepted events, %s and %s."
-                .formatted(
-                        rejected,
-                        newlyAccepted.describe("would be accepted"),
-                        stillRejected.describe("would still be rejected"),
-                        accepted,
-                        newlyRejected.describe("would be rejected"),
-                        readDifferently.describe("would be read differently"));
+        String summary = String.format(
+                Locale.US,
+                "Of %,d rejected events, %s and %s. Of %,d accepted events, %s and %s.",
+                rejected,
+                newlyAccepted.describe("would be accepted"),
+                stillRejected.describe("would still be rejected"),
+                accepted,
+                newlyRejected.describe("would be rejected"),
+                readDifferently.describe("would be read differently"));
         if (newlyAcceptedButFiltered > 0) {
-            summary += " Of the rejected events that would be accepted, %,d would be filtered."
-                    .formatted(newlyAcceptedButFiltered);
+            summary += String.format(
+                    Locale.US,
+                    " Of the rejected events that would be accepted, %,d would be filtered.",
+                    newlyAcceptedButFiltered);
         }
         long known = Math.max(accepted, sampledFrom);
         summary += describeLoss().map(loss -> " " + loss).orElse("") + describeSample();

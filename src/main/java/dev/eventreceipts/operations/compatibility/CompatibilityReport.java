@@ -8,6 +8,7 @@ import dev.eventreceipts.core.cloudevent.Violation;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -121,7 +122,7 @@ public record CompatibilityReport(
             String why = reasons.entrySet().stream()
                     .map(reason -> reason.getKey() + " " + reason.getValue())
                     .collect(Collectors.joining(", "));
-            return "%,d %s%s".formatted(count, change, why.isEmpty() ? "" : " (" + why + ")");
+            return String.format(Locale.US, "%,d %s%s", count, change, why.isEmpty() ? "" : " (" + why + ")");
         }
     }
 }

@@ -149,7 +149,7 @@ final class ListenerMethod {
         for (MethodParameter parameter : new AnnotatedMethod(method).getMethodParameters()) {
             Assert.isTrue(
                     !parameter.hasParameterAnnotation(At.class),
-                    "@At on its parameter %d is not supported. Put it on a component of a record"
+                    "@At on its parameter %s is not supported. Put it on a component of a record"
                             .formatted(parameter.getParameterIndex() + 1));
         }
     }

@@ -165,7 +165,7 @@ final class HandlerTransactionFactory {
         Assert.isTrue(hasSameManager(declared), HandlerAnnotationCheck.LEAVES_TRANSACTION);
         Assert.isTrue(
                 declared.getTimeout() <= definition.getTimeout(),
-                "its @Transactional has a timeout of %d s, but the handler is aborted after %d s. Raise %s"
+                "its @Transactional has a timeout of %s s, but the handler is aborted after %s s. Raise %s"
                         .formatted(declared.getTimeout(), definition.getTimeout(), describeTimeout(handler)));
         if (HandlerAnnotationCheck.isNotSupported(declared)) {
             Handler.Limits limits = handler.limits();

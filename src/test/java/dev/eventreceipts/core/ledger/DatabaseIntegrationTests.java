@@ -236,8 +236,7 @@ class DatabaseIntegrationTests {
     @ExtendWith(OutputCaptureExtension.class)
     void databaseWithoutFsyncIsRejectedExceptInATestOrWithASetting(CapturedOutput output) throws IOException {
         String setting = "event-receipts.database.allow-fsync-off";
-        try (var server =
-                PostgresServer.builder().setServerConfig("fsync", "off").start()) {
+        try (var server = PostgresServer.start(PostgresServer.builder().setServerConfig("fsync", "off"))) {
             String unsafe = server.getJdbcUrl("postgres", "postgres");
 
             assertThatException().isThrownBy(() -> RunningReceiver.start(unsafe));

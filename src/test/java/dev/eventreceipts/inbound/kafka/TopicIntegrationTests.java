@@ -11,6 +11,7 @@ import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.KafkaBrokers;
 import dev.eventreceipts.fixtures.OnH2;
 import dev.eventreceipts.fixtures.Project;
 import dev.eventreceipts.fixtures.ReceiverClient;
@@ -85,7 +86,7 @@ class TopicIntegrationTests {
         // rejects the classic protocol with Kafka's own session timeout of 45 s
         broker.brokerProperties(
                 Map.of("group.max.session.timeout.ms", "10000", "group.initial.rebalance.delay.ms", "0"));
-        broker.afterPropertiesSet();
+        KafkaBrokers.start(broker);
         broker.addTopics(new NewTopic("notes", 1, (short) 1)
                 .configs(Map.of("max.message.bytes", "2000", "cleanup.policy", "compact")));
         running = RunningReceiver.start(

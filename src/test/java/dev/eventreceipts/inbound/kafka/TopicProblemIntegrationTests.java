@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.core.revision.InstanceTable;
+import dev.eventreceipts.fixtures.KafkaBrokers;
 import dev.eventreceipts.fixtures.OnH2;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
@@ -76,7 +77,7 @@ class TopicProblemIntegrationTests {
                 "transaction.state.log.num.partitions", "1",
                 "authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
                 "allow.everyone.if.no.acl.found", "true"));
-        broker.afterPropertiesSet();
+        KafkaBrokers.start(broker);
         admin = Admin.create(Map.of("bootstrap.servers", broker.getBrokersAsString()));
         records = createProducer(Map.of());
     }
@@ -318,7 +319,7 @@ class TopicProblemIntegrationTests {
     void groupWithoutACoordinatorIsAnIncident() {
         var single = new EmbeddedKafkaKraftBroker(1, 1, "orders");
         single.brokerProperties(Map.of("offsets.topic.replication.factor", "3"));
-        single.afterPropertiesSet();
+        KafkaBrokers.start(single);
         try {
             assertThatProblemIsAnIncidentAfterAMinute(
                     "orders", "spring.kafka.bootstrap-servers=" + single.getBrokersAsString(), "No broker answers");

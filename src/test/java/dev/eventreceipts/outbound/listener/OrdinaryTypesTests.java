@@ -245,7 +245,7 @@ class OrdinaryTypesTests {
             Object item) {}
 
     @JsonFormat(with = JsonFormat.Feature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
-    record AnyCase(String id) {}
+    record AnyCase(String name) {} // Jackson uses the default locale, and in Turkish, ID is not id.
 
     /** Both properties have the same name in Java. */
     static class Unpacking {
@@ -341,7 +341,7 @@ class OrdinaryTypesTests {
                         "{'value':{'customer':{'email':'a'}}}",
                         "{'value':{'customer':{}}}"),
                 row(new Reads<Box<Price>>() {}, "{'value':1}", "{'value':2}"),
-                row(new Reads<AnyCase>() {}, "{'ID':'1'}", "{'ID':'2'}"),
+                row(new Reads<AnyCase>() {}, "{'NAME':'1'}", "{'NAME':'2'}"),
                 row(new Reads<Map<String, Object>>() {}, "{'a':1.5,'b':null}", "{'a':2.5,'b':null}"),
                 row(new Reads<List<Line>>() {}, "[{'unit_price':1}]", "[{'unit_price':2}]"));
     }

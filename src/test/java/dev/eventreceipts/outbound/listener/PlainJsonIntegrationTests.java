@@ -9,6 +9,7 @@ import com.acme.ShopEvents.Unwanted;
 import dev.eventreceipts.EventReceipts;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.autoconfigure.ReceiverContext;
+import dev.eventreceipts.fixtures.KafkaBrokers;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.operations.retention.ManualRetention;
 import java.time.Duration;
@@ -87,7 +88,7 @@ class PlainJsonIntegrationTests {
     static void deployBothReleases() throws Exception {
         broker = new EmbeddedKafkaKraftBroker(1, 1, "orders", "topic");
         broker.brokerProperties(Map.of("group.initial.rebalance.delay.ms", "0"));
-        broker.afterPropertiesSet();
+        KafkaBrokers.start(broker);
         records = new KafkaProducer<>(KafkaTestUtils.producerProps(broker), new StringSerializer(), SERIALIZER);
         String database = PostgresServer.newDatabase();
         PostgresServer.execute(database, "create table effect (id text)");
