@@ -1,6 +1,5 @@
 // Answers a webhook once pg-boss has stored it. The rows of a batch of jobs commit together with its completion.
 // The argument chooses the variant:
-//   single   a transaction for each job, four at a time, like a listener with default settings
 //   batches  up to 200 jobs in a transaction
 //   grouped  batches, and requests that wait at the same moment also share one insert
 import { createHmac, hash, timingSafeEqual } from 'node:crypto'
@@ -14,17 +13,8 @@ await boss.start()
 await boss.createQueue('payments')
 
 // Half a second is the shortest interval that pg-boss allows.
-const options = { transactional: true, burstWhenBatchFull: true, pollingIntervalSeconds: 0.5 }
-if (variant === 'single') {
-  for (let i = 0; i < 4; i++) {
-    const worker = await boss.work('payments', { ...options, batchSize: 1 }, (jobs, transaction) => {
-      boss.notifyWorker(worker) // It then fetches its next job without a pause.
-      return book(jobs, transaction)
-    })
-  }
-} else {
-  await boss.work('payments', { ...options, batchSize: 200 }, book)
-}
+const options = { transactional: true, burstWhenBatchFull: true, pollingIntervalSeconds: 0.5, batchSize: 200 }
+await boss.work('payments', options, book)
 
 async function book (jobs, transaction) {
   const events = jobs.map(job => job.data)

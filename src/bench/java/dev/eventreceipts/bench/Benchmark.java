@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * From a signed webhook of 4 KB to its committed row: a listener beside a hand-written controller and pg-boss. They
- * take turns, and the medians are printed. The listener and pg-boss each run with a transaction for each event, and in
- * batches. Two more lines measure the standalone program at {@code POST /events}.
+ * From a signed webhook of 4 KB to its committed row: a listener beside a hand-written controller, db-scheduler and
+ * pg-boss. They take turns, and the medians are printed. The listener runs with a transaction for each event, like
+ * db-scheduler, and in batches, like pg-boss. Two more lines measure the standalone program at {@code POST /events}.
  */
 final class Benchmark {
 
@@ -40,6 +40,8 @@ final class Benchmark {
 
     /** A regular expression for the names of the databases whose contenders take part. */
     private static final String ONLY = System.getProperty("bench.only", ".*");
+
+    private static final String DB_SCHEDULER = "db_scheduler";
 
     private static final String LIBRARY_PATH = "/event-receipts/webhooks/stripe";
 
@@ -104,10 +106,12 @@ final class Benchmark {
     private void run() throws Exception {
         databases.jdbc("postgres").sql("create extension pg_stat_statements").update();
         Path pgBoss = installPgBoss();
-        for (String variant : List.of("single", "batches", "grouped")) {
+        for (String variant : List.of("batches", "grouped")) {
             addPgBoss(pgBoss, variant);
         }
-        addJava(Databases.build("handwritten"), "handwritten", "stripe", "/webhooks/stripe");
+        Path handwritten = Databases.build("handwritten");
+        addJava(handwritten, "handwritten", "stripe", "/webhooks/stripe");
+        addJava(handwritten, DB_SCHEDULER, "stripe,db-scheduler", "/webhooks/stripe");
         Path listener = Databases.build("listener");
         addLibrary(Path.of("target"), "");
         for (String profile : List.of("listener", "batches")) {
@@ -206,8 +210,19 @@ final class Benchmark {
         warmUpAndAdd(new Contender(databases, database, process, port, "/"));
     }
 
+    /** Gives the other contenders the settings that the library chooses by itself. */
     private void createDatabase(String name) {
         databases.create(name);
+        databases
+                .jdbc(name)
+                .sql("alter database " + name + " set default_toast_compression = lz4")
+                .update();
+        if (name.equals(DB_SCHEDULER)) { // A queue that was analyzed while empty would get sequential scans.
+            databases
+                    .jdbc(name)
+                    .sql("alter database " + name + " set enable_seqscan = off")
+                    .update();
+        }
         databases.jdbc(name).sql(Contender.TABLE).update();
     }
 

@@ -6,6 +6,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
@@ -24,7 +25,10 @@ import org.springframework.web.bind.annotation.RestController;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The simplest right thing: the event and its row in one transaction, before the answer. The provider retries. */
+/**
+ * The simplest right thing: the event and its row in one transaction, before the answer. The provider retries. With a
+ * {@link PaymentQueue}, that transaction adds a task instead of the row.
+ */
 @Profile("stripe")
 @RestController
 class StripeController {
@@ -35,8 +39,14 @@ class StripeController {
     private final TransactionTemplate transactions;
     private final JsonMapper json;
     private final SecretKeySpec key;
+    private final Optional<PaymentQueue> queue;
 
-    StripeController(DataSource database, JsonMapper json, @Value("${WEBHOOK_SECRET}") String secret) {
+    StripeController(
+            DataSource database,
+            JsonMapper json,
+            @Value("${WEBHOOK_SECRET}") String secret,
+            Optional<PaymentQueue> queue) {
+        this.queue = queue;
         this.jdbc = new JdbcTemplate(database);
         this.transactions = new TransactionTemplate(new JdbcTransactionManager(database)); // without the cost of JPA
         jdbc.execute("""
@@ -62,12 +72,12 @@ class StripeController {
                     event.get("type").asString(),
                     new String(body, UTF_8));
             if (inserted == 1) {
-                jdbc.update(
-                        "insert into payment (event_id, invoice, customer, amount) values (?, ?, ?, ?)",
+                var payment = new Payment(
                         id,
                         invoice.get("id").asString(),
                         invoice.get("customer").asString(),
                         invoice.get("amount_paid").asLong());
+                queue.ifPresentOrElse(tasks -> tasks.add(payment), () -> payment.insert(jdbc));
             }
         });
         return ResponseEntity.ok().build();
