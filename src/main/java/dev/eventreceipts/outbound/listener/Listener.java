@@ -142,6 +142,11 @@ final class Listener implements Handler {
         return methods.get(0).limits();
     }
 
+    @Override
+    public boolean readsValuesItself() {
+        return true;
+    }
+
     /**
      * Prepares one call of each method that has events. Their order does not matter, because a batch has at most one
      * event for each key.

@@ -42,6 +42,11 @@ class EventHandlerRegistry implements Handler.Source {
         }
 
         @Override
+        public boolean readsValuesItself() {
+            return false;
+        }
+
+        @Override
         public Call prepare(List<Input> inputs) {
             Input input = inputs.get(0);
             return () -> handler.handle(input.receipt(), CloudEventWriter.toSdkEvent(input.event()));

@@ -76,6 +76,12 @@ public interface Handler {
     Limits limits();
 
     /**
+     * Whether this handler reads its values from the original event itself, as a listener does for its record.
+     * Otherwise, it gets the stored projection, and the event with the contract's adapters and defaults applied.
+     */
+    boolean readsValuesItself();
+
+    /**
      * Creates the arguments for one call. This happens before the transaction.
      *
      * @param inputs exactly one, unless the handler has a {@linkplain Limits#batchSize batch size}

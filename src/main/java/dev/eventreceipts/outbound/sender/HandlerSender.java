@@ -156,11 +156,9 @@ final class HandlerSender implements Sender {
     }
 
     private Handler.Input toInput(OutboxMessage message, Contracts active) {
-        // Only an EventHandler gets the event with moved fields, defaults and mapped values written where its contract
-        // reads them. A listener gets the original, because it locates the fields itself when it binds its record.
-        ValidEvent event = handler instanceof EventHandlerRegistry.Bean
-                ? target.eventOf(message, active)
-                : message.receipt().event().toValidEvent();
+        ValidEvent event = handler.readsValuesItself()
+                ? message.receipt().event().toValidEvent()
+                : target.eventOf(message, active);
         return new Handler.Input(toReceipt(message), event);
     }
 
@@ -322,7 +320,7 @@ final class HandlerSender implements Sender {
 
     private Receipt toReceipt(OutboxMessage message) {
         // A listener gets the projection of its current record instead of the stored one.
-        boolean needsProjection = interceptor != null || handler instanceof EventHandlerRegistry.Bean;
+        boolean needsProjection = interceptor != null || !handler.readsValuesItself();
         StoredReceipt stored = message.receipt();
         RecordedEvent event = stored.event();
         return new ImmutableReceipt(

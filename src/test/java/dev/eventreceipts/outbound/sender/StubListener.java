@@ -14,6 +14,11 @@ record StubListener(
     }
 
     @Override
+    public boolean readsValuesItself() {
+        return true;
+    }
+
+    @Override
     public Limits limits() {
         return new Limits(Duration.ofSeconds(20), 2, batchSize, Integer.MAX_VALUE, Set.of());
     }
