@@ -3,6 +3,7 @@ package dev.eventreceipts.autoconfigure;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.boot.context.properties.source.ConfigurationProperty;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
@@ -17,9 +18,14 @@ final class SettingSources {
 
     static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("event-receipts");
 
+    /** A placeholder whose default is absent or empty. */
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([\\w.-]+):?}");
+
     private final List<ConfigurationPropertySource> sources = new ArrayList<>();
+    private final Environment environment;
 
     SettingSources(Environment environment) {
+        this.environment = environment;
         ConfigurationPropertySources.get(environment).forEach(sources::add);
     }
 
@@ -56,6 +62,18 @@ final class SettingSources {
                 .findFirst()
                 .orElse("");
         // Restores the hyphen in "event-receipts", which is missing if the key comes from an environment variable.
-        return new InvalidSetupException(location + message.replace("eventreceipts.", PREFIX + "."));
+        return new InvalidSetupException(
+                location + message.replace("eventreceipts.", PREFIX + ".") + nameUnsetVariables(key));
+    }
+
+    private String nameUnsetVariables(ConfigurationPropertyName key) {
+        List<String> names = findAt(key)
+                .flatMap(property ->
+                        PLACEHOLDER.matcher(String.valueOf(property.getValue())).results())
+                .map(placeholder -> placeholder.group(1))
+                .filter(name -> !environment.containsProperty(name))
+                .distinct()
+                .toList();
+        return names.isEmpty() ? "" : " (not set: " + String.join(", ", names) + ")";
     }
 }

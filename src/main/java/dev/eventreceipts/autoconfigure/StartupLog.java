@@ -78,7 +78,7 @@ final class StartupLog {
                 "Event Receipts {} listens on {} {}. Database: {}, schema {}. Contracts: {}",
                 beans.getEnvironment().getProperty("spring.application.version"),
                 baseUrl,
-                isOpen ? "for this machine only, because no credentials are configured" : "with credentials",
+                describeAccess(),
                 database.url(),
                 beans.getBean(Database.class).schema(),
                 consumers.isEmpty() ? "none" : String.join(", ", consumers) + " from " + contracts.origin());
@@ -91,6 +91,15 @@ final class StartupLog {
         if (!isOpen && database.isForTrials()) {
             LOG.warn(HostDatabase.TRIAL_WARNING);
         }
+    }
+
+    private String describeAccess() {
+        if (isOpen) {
+            return "for this machine only, because no credentials are configured";
+        }
+        return environment.containsProperty("server.address")
+                ? "with credentials"
+                : "and on this machine's other addresses, with credentials";
     }
 
     private void describeRules() {
@@ -127,7 +136,7 @@ final class StartupLog {
             return "";
         }
         boolean isLoopbackOnly = host.isStandalone() && !settings.hasCredentials();
-        String name = environment.getProperty("server.address", isLoopbackOnly ? "127.0.0.1" : "*");
+        String name = environment.getProperty("server.address", isLoopbackOnly ? "127.0.0.1" : "localhost");
         boolean hasTls = Binder.get(environment)
                 .bind("server.ssl", Ssl.class)
                 .map(ssl -> ssl.isEnabled())
@@ -157,7 +166,7 @@ final class StartupLog {
 
     private String console(String baseUrl) {
         return hasConsole
-                ? baseUrl.replace("//*:", "//localhost:") + "/console" // a link that a browser can open
+                ? baseUrl + "/console"
                 : "none. It needs spring-boot-starter-thymeleaf, and event-receipts.console must not be false";
     }
 

@@ -7,6 +7,7 @@ import dev.eventreceipts.core.producer.Producer;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.web.Links;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ import org.springframework.http.ProblemDetail;
 import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.RouterFunctions;
 import org.springframework.web.servlet.function.ServerResponse;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Configures the {@link CloudEventReader} for the configured producers. */
 @Configuration(proxyBeanMethods = false)
@@ -51,22 +53,39 @@ class DeliveryConfiguration {
                 .filter(Producer::isInProcess)
                 .map(Producer::name)
                 .collect(Collectors.toSet());
-        boolean isSample = contracts.isSample() && producers.names().isEmpty();
-        return new CloudEventReader(isSample ? rulesOfSample(environment) : rules, webhooks, inProcess);
+        EventRules effective = isSample(contracts, producers)
+                ? withSampleDefaults(environment).bindOrCreate("event-receipts", EventRules.class)
+                : rules;
+        return new CloudEventReader(effective, webhooks, inProcess);
+    }
+
+    /** An application's {@code indent-output} is meant for its own responses, so only the program follows it. */
+    @Bean
+    ResponseFormat responseFormat(JsonMapper shared, ProducerRegistry producers, ContractRegistry contracts, Host host)
+            throws IOException {
+        Environment environment = host.context().getEnvironment();
+        Binder settings = isSample(contracts, producers) ? withSampleDefaults(environment) : Binder.get(environment);
+        boolean isIndented = host.isStandalone()
+                && settings.bind("spring.jackson.serialization.indent-output", Boolean.class)
+                        .orElse(false);
+        return new ResponseFormat(shared, isIndented);
+    }
+
+    private static boolean isSample(ContractRegistry contracts, ProducerRegistry producers) {
+        return contracts.isSample() && producers.names().isEmpty();
     }
 
     /**
-     * Returns the rules for the sample contract, whose defaults come from the built-in copy of
+     * Returns the settings for the sample contract, whose defaults come from the built-in copy of
      * {@code http-samples/application.yaml}. The user's settings override them.
      */
-    private static EventRules rulesOfSample(Environment environment) throws IOException {
+    private static Binder withSampleDefaults(Environment environment) throws IOException {
         var file = new ClassPathResource("sample/application.yaml", DeliveryConfiguration.class);
         List<ConfigurationPropertySource> sources = new ArrayList<>();
         ConfigurationPropertySources.get(environment).forEach(sources::add);
         ConfigurationPropertySources.from(new YamlPropertySourceLoader().load("sample", file))
                 .forEach(sources::add);
-        return new Binder(sources, new PropertySourcesPlaceholdersResolver(environment))
-                .bindOrCreate("event-receipts", EventRules.class);
+        return new Binder(sources, new PropertySourcesPlaceholdersResolver(environment));
     }
 
     /**

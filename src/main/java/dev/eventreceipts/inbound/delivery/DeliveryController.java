@@ -55,13 +55,13 @@ class DeliveryController {
             DeliveryService deliveries,
             DeliveryMonitor monitor,
             BodyReader bodies,
-            JsonMapper mapper) {
+            ResponseFormat format) {
         this.producers = producers;
         this.authentication = authentication;
         this.deliveries = deliveries;
         this.monitor = monitor;
         this.bodies = bodies;
-        this.mapper = mapper;
+        this.mapper = format.mapper();
     }
 
     @PostMapping("/events")

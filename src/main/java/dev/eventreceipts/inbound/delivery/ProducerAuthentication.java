@@ -183,7 +183,7 @@ public class ProducerAuthentication {
                     request,
                     "no-credentials",
                     "Send the token of a producer, or sign the delivery. A token in a header other than Authorization"
-                            + " needs event-receipts.producers.<name>.token-header. Providers send their webhooks to /webhooks/<producer>.");
+                            + " needs event-receipts.producers.<name>.token-header. " + adviseOnWebhooks());
         }
         if (!CloudEventReader.isEventFormat(String.valueOf(request.getContentType()))) {
             throw unauthorized(
@@ -294,9 +294,14 @@ public class ProducerAuthentication {
             throw unauthorized(
                     request,
                     "wrong-token",
-                    "No producer has this token. A JWT must be valid, and have the configured issuer, audience and subject. Providers send their webhooks to /webhooks/<producer>.");
+                    "No producer has this token. A JWT must be valid, and have the configured issuer, audience and subject. "
+                            + adviseOnWebhooks());
         }
         return null;
+    }
+
+    private static String adviseOnWebhooks() {
+        return "Providers send their webhooks to " + Links.to("/webhooks/<producer>") + ".";
     }
 
     /**

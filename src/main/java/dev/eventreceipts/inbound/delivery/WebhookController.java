@@ -84,7 +84,7 @@ class WebhookController {
             OversizedWebhookRecorder oversized,
             DeliveryMonitor monitor,
             Clock clock,
-            JsonMapper mapper) {
+            ResponseFormat format) {
         this.producers = producers;
         this.authentication = authentication;
         this.webhooks = webhooks;
@@ -92,7 +92,7 @@ class WebhookController {
         this.oversized = oversized;
         this.monitor = monitor;
         this.clock = clock;
-        this.mapper = mapper;
+        this.mapper = format.mapper();
     }
 
     @RequestMapping(

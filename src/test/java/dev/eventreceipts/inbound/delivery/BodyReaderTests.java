@@ -37,6 +37,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.mock.web.DelegatingServletInputStream;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A request is concurrent with another one if it is made while the other one waits for a byte, or is verified. */
 class BodyReaderTests {
@@ -133,7 +134,15 @@ class BodyReaderTests {
                 return clock.instant();
             }
         };
-        var controller = new WebhookController(producers, authentication, null, bodies, null, monitor, clock, null);
+        var controller = new WebhookController(
+                producers,
+                authentication,
+                null,
+                bodies,
+                null,
+                monitor,
+                clock,
+                new ResponseFormat(JsonMapper.shared(), false));
         byte[] braces = new byte[16_000];
         Arrays.fill(braces, (byte) '{');
         MockHttpServletRequest ping = request(braces, false, remaining -> {});

@@ -63,6 +63,23 @@ class DeliveryIntegrationTests {
         }
 
         @Test
+        void sampleIndentsResponsesButNotExports() {
+            String id = ReceiverClient.newId();
+
+            assertThat(receiver.binary(id, ReceiverClient.data(1, "paid")).text())
+                    .contains("\n  \"state\": ");
+            assertThat(receiver.get("/receipts?id=" + id).text()).contains("\n  \"items\": ");
+            assertThat(receiver.get("/events.jsonl").text()).contains("\"id\":\"" + id);
+        }
+
+        @Test
+        void byteOrderMarkIsNamed() {
+            Response response = receiver.binary(ReceiverClient.newId(), "\uFEFF" + ReceiverClient.data(1, "paid"));
+
+            assertThat(response.at("/detail")).contains("byte order mark");
+        }
+
+        @Test
         void otherContentUnderTheSameIdIsAConflict() {
             String id = ReceiverClient.newId();
             receiver.binary(id, ReceiverClient.data(1, "paid"));

@@ -293,6 +293,16 @@ class PayloadChangeIntegrationTests {
     }
 
     @Test
+    void logAnd401NameUrlsThatWorkInAnApplication(CapturedOutput log) {
+        assertThat(log).containsPattern("Producers send to http://localhost:\\d+/event-receipts/webhooks/stripe");
+        assertThat(shared.operator()
+                        .as("Bearer wrong")
+                        .postJson("/events", "{}")
+                        .at("/detail"))
+                .endsWith(" /event-receipts/webhooks/<producer>.");
+    }
+
+    @Test
     void missingFieldOfAnAcceptedVersionIsMarked() throws IOException, GeneralSecurityException {
         String type = "customer.subscription.paused";
         shared.send(subscription(type, "sub_4", BASIL));
