@@ -9,6 +9,7 @@ import dev.eventreceipts.core.detection.IncidentDetector;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.MessageRows;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.Project;
 import dev.eventreceipts.fixtures.ReceiverClient;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.util.StringUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -506,7 +508,7 @@ class NotificationIntegrationTests {
         assertThat(log.getOut()).doesNotContain("Events of parcels are failing");
         backdate("outbox", "changed_at", "consumer = 'parcels' and state = 'confirmed'", "61 seconds");
         assertThat(findOpen(second, stall).path("severity").asString()).isEqualTo("critical");
-        PostgresServer.execute(database, "delete from event_receipts_outbox where consumer = 'parcels'");
+        MessageRows.delete(first.bean(JdbcTemplate.class), "consumer = 'parcels'");
     }
 
     /** The lease stands for a frozen instance, and the waiting message without a head for a release that is stuck. */

@@ -7,6 +7,7 @@ import dev.eventreceipts.EventHandler;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.MessageRows;
 import dev.eventreceipts.fixtures.OnH2;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
@@ -241,7 +242,7 @@ class SeverityRuleIntegrationTests {
         }
         try (var running = RunningReceiver.start(database, handlers, "--event-receipts.contracts=" + contracts)) {
             assertThat(findCriticalIn(running)).containsExactly("orders");
-            running.bean(JdbcTemplate.class).update("delete from event_receipts_outbox where consumer = 'orders'");
+            MessageRows.delete(running.bean(JdbcTemplate.class), "consumer = 'orders'");
             await().until(() -> pages.contains(Notifier.CLOSED));
             assertThat(pages).containsExactly(Notifier.OPENED, Notifier.CLOSED);
         }

@@ -9,6 +9,7 @@ import dev.eventreceipts.EventHandler;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.fixtures.Browsers;
 import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.MessageRows;
 import dev.eventreceipts.fixtures.Project;
 import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
@@ -253,9 +254,10 @@ abstract class AbstractOutboxIntegrationTests {
 
     /** Takes all messages away from the consumer {@code name@1}. */
     void removeMessages(String name) {
-        jdbc.update(
-                "update event_receipts_outbox set consumer = 'removed', state = 'dismissed', lease = null, failed_at = null where consumer = ?",
-                name + "@1");
+        MessageRows.update(
+                jdbc,
+                "consumer = 'removed', state = 'dismissed', lease = null, failed_at = null",
+                "consumer = '%s@1'".formatted(name));
     }
 
     HtmlPage open(String path) throws IOException {

@@ -8,6 +8,7 @@ import dev.eventreceipts.Receipt;
 import dev.eventreceipts.RetryLaterException;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.MessageRows;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import java.time.Duration;
@@ -65,7 +66,7 @@ class ResumeIntegrationTests {
     @BeforeEach
     void pauseWhileAnEventWaitsForAnHour() {
         handled.clear();
-        jdbc.update("delete from event_receipts_outbox");
+        MessageRows.delete(jdbc, "true");
         send(0);
         eventually(() -> exists("event_receipts_outbox where retry"));
         web.bean(PauseService.class).pause("steps", "ada", null);
