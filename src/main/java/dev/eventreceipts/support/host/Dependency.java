@@ -22,7 +22,14 @@ public enum Dependency {
         this.type = type;
     }
 
+    /** @param key the setting that needs this dependency, with which the exception's message begins */
+    public void require(String key) {
+        Assert.isTrue(ClassUtils.isPresent(type, null), key + " needs the dependency " + artifact);
+    }
+
     public void requireIf(boolean isSet, String key) {
-        Assert.isTrue(!isSet || ClassUtils.isPresent(type, null), key + " needs the dependency " + artifact);
+        if (isSet) {
+            require(key);
+        }
     }
 }

@@ -34,8 +34,8 @@ public record OidcProperties(
         @DefaultValue Roles roles) {
 
     public OidcProperties {
-        Dependency.OAUTH2_CLIENT.requireIf(true, "issuer");
-        Dependency.OAUTH2_RESOURCE_SERVER.requireIf(true, "issuer");
+        Dependency.OAUTH2_CLIENT.require("issuer");
+        Dependency.OAUTH2_RESOURCE_SERVER.require("issuer");
         Assert.hasText(issuer, "issuer is missing");
         Assert.isTrue(
                 issuer.matches("https?://\\S+"), "issuer must be a URL, such as https://login.example/realms/staff");
