@@ -55,6 +55,12 @@ class StrictJsonTests {
         assertThat(StrictJson.parse(('"' + text + '"').getBytes(encoding))).isNull();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void byteOrderMarkIsNamed(Charset charset) {
+        assertThat(StrictJson.explain("\uFEFF{}".getBytes(charset))).contains("byte order mark");
+    }
+
     @Test
     void valueIsParsedExactly() {
         String json = "{\"b\":12345678901234567890.0100,\"a\":[1E+400,\"\uFFFD\",null]}";

@@ -156,7 +156,8 @@ class BrokerIntegrationTests {
         String alert = "{\"status\":\"firing\"}";
         ReceiverClient shop = running.client().as("Bearer shop-token");
 
-        assertThat(shop.postJson("/events", alert).at("/detail")).contains("Send plain JSON to /webhooks/<producer>");
+        assertThat(shop.postJson("/events", alert).at("/detail"))
+                .contains("replace /events in the URL with /webhooks/<producer>");
         assertThat(running.client()
                         .as("Bearer alerts-token")
                         .postJson("/events", alert)
