@@ -9,9 +9,11 @@ import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.JsonNode;
 
@@ -35,6 +37,15 @@ class AuditLogIntegrationTests {
 
         @LocalServerPort
         int port;
+
+        @ReceiverBean
+        JdbcTemplate jdbc;
+
+        /** Other test classes share the application, and even an export leaves an entry. */
+        @BeforeEach
+        void deleteEntries() {
+            jdbc.update("delete from event_receipts_audit_entry");
+        }
 
         @Test
         void listsWhoDidWhatNewestFirst() {
