@@ -10,7 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(10)
+/** The timeout detects quadratic work. On a busy machine, the linear work has taken 10 seconds. */
+@Timeout(60)
 class AttributeSyntaxTests {
 
     @ParameterizedTest

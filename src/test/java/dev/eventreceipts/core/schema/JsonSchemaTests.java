@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.StringNode;
 
-@Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+/** The timeout detects work that takes minutes. On a busy machine, a correct validation has taken over 20 seconds. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class JsonSchemaTests {
 
     private static final String LINES = """
