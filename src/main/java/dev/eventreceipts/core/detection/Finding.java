@@ -16,12 +16,27 @@ import java.time.format.DateTimeFormatter;
  * @param detail complete sentences that say what to do; may be empty
  * @param count how many events or requests it concerns; 0 if that is unknown
  * @param since when the problem began
+ * @param haveEventsStopped whether the detector has seen that no event gets through, which makes the incident critical.
+ *     A detector whose text depends on this reports it here, so that the text and the severity describe the same moment
  */
 public record Finding(
-        IncidentKind kind, String subject, String cause, String title, String detail, long count, Instant since) {
+        IncidentKind kind,
+        String subject,
+        String cause,
+        String title,
+        String detail,
+        long count,
+        Instant since,
+        boolean haveEventsStopped) {
 
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss 'UTC'").withZone(ZoneOffset.UTC);
+
+    /** Creates a finding whose detector does not judge whether events have stopped. */
+    public Finding(
+            IncidentKind kind, String subject, String cause, String title, String detail, long count, Instant since) {
+        this(kind, subject, cause, title, detail, count, since, false);
+    }
 
     /** Creates a finding without a cause, for an {@link IncidentKind} that has at most one incident per subject. */
     public Finding(IncidentKind kind, String subject, String title, String detail, long count, Instant since) {

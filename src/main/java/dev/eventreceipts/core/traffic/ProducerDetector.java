@@ -101,10 +101,12 @@ class ProducerDetector implements IncidentDetector {
         return new Finding(
                 IncidentKind.SECRET_MISMATCH,
                 producer,
+                "",
                 "A wrong secret has blocked events from " + describe(producer),
                 repair + recovery.formatted(Finding.format(since)),
                 wrong.count(),
-                wrong.first());
+                wrong.first(),
+                state.isSecretWrong());
     }
 
     /**

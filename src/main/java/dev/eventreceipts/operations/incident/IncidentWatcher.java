@@ -177,7 +177,7 @@ class IncidentWatcher {
         }
         List<Incident> current = apply(found, before.values(), failure == null, now);
         try {
-            current = severity.apply(current, now);
+            current = severity.apply(current, found, now);
         } catch (RuntimeException e) { // The incidents are still reported, with the severity that they had.
             failure = e;
         }
@@ -207,23 +207,20 @@ class IncidentWatcher {
         return true;
     }
 
-    /**
-     * Updates or closes the stored incidents, and opens an incident for each new finding.
-     *
-     * @param found the findings; this method removes those that belong to a stored incident
-     */
+    /** Updates or closes the stored incidents, and opens an incident for each new finding. */
     private List<Incident> apply(
             Map<Incident.Key, Finding> found, Collection<Incident> stored, boolean mayClose, Instant now) {
+        Map<Incident.Key, Finding> unmatched = new LinkedHashMap<>(found);
         List<Incident> result = new ArrayList<>();
         for (Incident incident : stored) {
-            Finding finding = incident.isOpen() ? found.remove(incident.key()) : null;
+            Finding finding = incident.isOpen() ? unmatched.remove(incident.key()) : null;
             if (finding != null) {
                 result.add(incident.update(finding));
             } else {
                 result.add(incident.isOpen() && mayClose && !isUndecided(incident) ? incident.close(now) : incident);
             }
         }
-        found.values().forEach(finding -> result.add(Incident.open(finding)));
+        unmatched.values().forEach(finding -> result.add(Incident.open(finding)));
         return result;
     }
 

@@ -1,9 +1,11 @@
 package dev.eventreceipts.operations.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.EventHandler;
+import dev.eventreceipts.core.detection.IncidentDetector;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.fixtures.EventBuilder;
@@ -13,6 +15,8 @@ import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.fixtures.WebServer;
+import dev.eventreceipts.support.database.DatabaseClock;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +35,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.context.ApplicationContextInitializer;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -109,6 +115,8 @@ class SeverityRuleIntegrationTests {
                 settings.add("--event-receipts.targets." + name + ".idempotent=true");
             }
             running = RunningReceiver.start(newDatabase(), settings.toArray(String[]::new));
+            running.cancelTasksOf("IncidentWatcher"); // The tests decide when a check runs.
+            running.bean(IncidentWatcher.class).run(); // This waits for a check that has already begun.
         }
 
         @AfterEach
@@ -194,6 +202,73 @@ class SeverityRuleIntegrationTests {
             assertThat(findCritical()).hasSize(1);
         }
 
+        @ParameterizedTest
+        @CsvSource({
+            "broken, 0, 3, warning, Valid requests arrive again",
+            "repaired, 3, 0, critical, Configure the current"
+        })
+        void severityAgreesWithTheTextIfASecretChangesDuringACheck(
+                String producer, int failuresBefore, int failuresAfter, String severity, String text) {
+            storeSecretMismatch(producer, failuresBefore);
+            List<IncidentDetector> detectors = new ArrayList<>(running.beans(IncidentDetector.class));
+            detectors.add(() -> {
+                running.bean(JdbcTemplate.class)
+                        .update(
+                                "update event_receipts_producer set failure_count = ? where name = ?",
+                                failuresAfter,
+                                producer);
+                return List.of();
+            });
+
+            checkWith(detectors);
+
+            assertThat(findIncidentOf(producer).detail()).contains(text);
+            assertThat(findIncidentOf(producer).severity()).isEqualTo(severity);
+
+            running.bean(IncidentWatcher.class).run();
+            assertThat(findIncidentOf(producer).severity()).isNotEqualTo(severity);
+        }
+
+        @Test
+        void wrongSecretStaysCriticalWhileItsDetectorFails() {
+            storeSecretMismatch("unchecked", 3);
+            running.bean(IncidentWatcher.class).run();
+            IncidentDetector failing = () -> {
+                throw new IllegalStateException("The query has timed out.");
+            };
+
+            assertThatIllegalStateException().isThrownBy(() -> checkWith(List.of(failing)));
+
+            assertThat(findIncidentOf("unchecked").severity()).isEqualTo("critical");
+        }
+
+        /** Stores a producer whose secret has been wrong. With three failures since its last event, it still is. */
+        private void storeSecretMismatch(String producer, int failures) {
+            String insert = """
+                    insert into event_receipts_producer (name, created_at, mismatch_confirmed, failure_count, failure_until)
+                    values (?, current_timestamp, true, ?, current_timestamp)""";
+            running.bean(JdbcTemplate.class).update(insert, producer, failures);
+        }
+
+        private void checkWith(List<IncidentDetector> detectors) {
+            var watcher = new IncidentWatcher(
+                    detectors,
+                    running.bean(SeverityRule.class),
+                    running.bean(IncidentTable.class),
+                    running.bean(IncidentLog.class),
+                    running.bean(Notifier.class),
+                    running.bean(DatabaseClock.class),
+                    new SimpleMeterRegistry());
+            watcher.run();
+        }
+
+        private Incident findIncidentOf(String subject) {
+            return running.bean(IncidentTable.class).findOpen().stream()
+                    .filter(incident -> incident.subject().equals(subject))
+                    .findFirst()
+                    .orElseThrow();
+        }
+
         /** Ends with one rejection after the last success. */
         private void alternateGoodAndInvalid(String type) {
             for (int i = 0; i < 5; i++) {
@@ -253,7 +328,10 @@ class SeverityRuleIntegrationTests {
         running.bean(Traffic.class).flushAndFind(new Traffic.Filter(null, null, null, null, null, null, null));
         running.bean(IncidentWatcher.class).run();
         List<Incident> open = running.bean(IncidentTable.class).findOpen();
-        return running.bean(SeverityRule.class).apply(open, Instant.now().plusSeconds(60)).stream()
+        return running
+                .bean(SeverityRule.class)
+                .apply(open, Map.of(), Instant.now().plusSeconds(60))
+                .stream()
                 .filter(Incident::isCritical)
                 .map(Incident::subject)
                 .toList();
