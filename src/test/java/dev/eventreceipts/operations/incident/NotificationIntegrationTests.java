@@ -17,8 +17,6 @@ import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.operations.replay.RejectionResolver;
 import dev.eventreceipts.support.database.Database;
-import dev.eventreceipts.support.database.DatabaseClock;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -237,14 +235,7 @@ class NotificationIntegrationTests {
             checks.incrementAndGet();
             return List.of();
         });
-        var watcher = new IncidentWatcher(
-                detectors,
-                second.bean(SeverityRule.class),
-                second.bean(IncidentTable.class),
-                second.bean(IncidentLog.class),
-                second.bean(Notifier.class),
-                second.bean(DatabaseClock.class),
-                new SimpleMeterRegistry());
+        IncidentWatcher watcher = IncidentWatchers.withDetectors(second, detectors);
         watcher.refresh();
         checks.set(0);
 

@@ -15,8 +15,6 @@ import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.fixtures.WebServer;
-import dev.eventreceipts.support.database.DatabaseClock;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -251,15 +249,7 @@ class SeverityRuleIntegrationTests {
         }
 
         private void checkWith(List<IncidentDetector> detectors) {
-            var watcher = new IncidentWatcher(
-                    detectors,
-                    running.bean(SeverityRule.class),
-                    running.bean(IncidentTable.class),
-                    running.bean(IncidentLog.class),
-                    running.bean(Notifier.class),
-                    running.bean(DatabaseClock.class),
-                    new SimpleMeterRegistry());
-            watcher.run();
+            IncidentWatchers.withDetectors(running, detectors).run();
         }
 
         private Incident findIncidentOf(String subject) {
