@@ -23,14 +23,21 @@ class FreezeFaultTests {
 
     private static final int LISTENERS = 3;
 
-    /** Holds the sequencer of one listener in the middle of its transaction, while the test has the advisory lock. */
+    /**
+     * Holds the sequencer of one listener while the test has the advisory lock. It stops the statement that lines up a
+     * message, because the one that chooses a head travels together with the commit.
+     */
     private static final String TRAP = """
             create function trap() returns trigger language plpgsql set lock_timeout = 0
                 as $$ begin perform pg_advisory_xact_lock_shared(55); return null; end $$;
             create trigger trap after update on event_receipts_outbox for each row
-                when (new.consumer = 'listener-strict' and old.head_of is null and new.head_of is not null)
+                when (new.consumer = 'listener-strict' and new.state = 'waiting' and old.check_at is not null and new.check_at is null)
                 execute function trap();
             select pg_advisory_lock(55)""";
+
+    private static final String FIND_LOCKED_SEQUENCERS = """
+            select consumer from event_receipts_sequencer
+            where consumer not in (select consumer from event_receipts_sequencer for update skip locked)""";
 
     @TempDir
     Path directory;
@@ -51,7 +58,9 @@ class FreezeFaultTests {
                 frozen.freeze();
             }
             PackagedReceiver other = frozen == first ? second : first;
-            awaitInstance(jdbc, "state = 'idle in transaction' and query like '%head_of = ordering_key%'");
+            awaitInstance(jdbc, "state = 'idle in transaction' and query like '%case searches.n%'");
+            assertThat(jdbc.sql(FIND_LOCKED_SEQUENCERS).query(String.class).list())
+                    .contains("listener-strict");
 
             for (int customer = 1; customer < 10; customer++) {
                 deliver(other, customer);

@@ -1,15 +1,20 @@
 package dev.eventreceipts.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -24,7 +29,7 @@ class PgBouncerFaultTests {
     Path directory;
 
     @Test
-    void deliveriesWorkAndNoSettingReachesOtherClients() throws Exception {
+    void deliveriesAndListenersWorkAndNoSettingReachesOtherClients() throws Exception {
         int port = PackagedReceiver.freePort();
         try (Database database = new Database(directory.resolve("postgres"))) {
             database.jdbc()
@@ -37,16 +42,44 @@ class PgBouncerFaultTests {
                 environment.put("SPRING_DATASOURCE_URL", url);
                 environment.put("SPRING_FLYWAY_URL", url(database.port()));
                 environment.put("SPRING_FLYWAY_USER", "postgres");
+                environment.put("SPRING_PROFILES_ACTIVE", "booking");
                 try (TwoInstances instances = new TwoInstances(directory, environment)) {
                     Producers producers = new Producers(instances::next);
                     producers.deliver(Producers.eventsWithDuplicates(1, Scale.of(5_000), Scale.random()));
                     producers.assertThatTablesAgree("pgbouncer", database.jdbc());
                     assertThat(producers.counted(Producers.UNAVAILABLE)).isZero();
+                    assertThatEachListenerBooksEachEventOnce(instances, database.jdbc());
                 }
                 assertThatNoSettingIsLeft(url);
             } finally {
                 pgbouncer.destroyForcibly().waitFor();
             }
+        }
+    }
+
+    private static void assertThatEachListenerBooksEachEventOnce(TwoInstances instances, JdbcClient jdbc) {
+        List<String> ids = IntStream.range(0, Scale.of(5_000))
+                .mapToObj(i -> "booking-" + i)
+                .toList();
+        for (int i = 0; i < ids.size(); i++) {
+            var event = EventBuilder.order().id(ids.get(i)).type("booking").subject("key-" + i % 7);
+            assertThat(instances
+                            .next(i)
+                            .post("/events", event.headers(), ReceiverClient.data(1, "paid"))
+                            .status())
+                    .isEqualTo(201);
+        }
+        String unfinished = "select receipt from event_receipts_outbox where state <> 'confirmed' limit 3";
+        await().atMost(Duration.ofMinutes(5))
+                .untilAsserted(() -> assertThat(
+                                jdbc.sql(unfinished).query(String.class).list())
+                        .isEmpty());
+        for (String listener : List.of("book-unordered", "book-ordered")) {
+            assertThat(jdbc.sql("select event from booking where listener = ?")
+                            .param(listener)
+                            .query(String.class)
+                            .list())
+                    .containsExactlyInAnyOrderElementsOf(ids);
         }
     }
 
@@ -60,7 +93,7 @@ class PgBouncerFaultTests {
             assertThat(other.sql("""
                     select name from pg_settings where setting <> reset_val
                     and name in ('lock_timeout', 'statement_timeout', 'search_path', 'default_transaction_isolation',
-                        'idle_in_transaction_session_timeout')""").query(String.class).list()).isEmpty();
+                        'idle_in_transaction_session_timeout', 'enable_seqscan', 'jit')""").query(String.class).list()).isEmpty();
         }
     }
 

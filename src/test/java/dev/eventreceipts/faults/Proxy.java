@@ -10,16 +10,21 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A network between an instance and PostgreSQL that can fail. It reads the messages of PostgreSQL's protocol (a byte
- * for the type, four for the length, the content), so that it can swallow the response to a committed insert of
- * receipts.
+ * for the type, four for the length, the content), so that it can swallow the response to a commit, and record the
+ * statements of each round trip.
  */
 final class Proxy implements AutoCloseable {
 
@@ -37,6 +42,8 @@ final class Proxy implements AutoCloseable {
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final AtomicInteger toSwallow = new AtomicInteger();
     private final AtomicInteger swallowed = new AtomicInteger();
+    private volatile String statementToSwallow = "";
+    private volatile @Nullable List<String> roundTrips;
     private volatile Network network = Network.UP;
 
     Proxy(int target) throws IOException {
@@ -57,7 +64,23 @@ final class Proxy implements AutoCloseable {
 
     /** Swallows the response to the next commit of receipts, and closes that connection. */
     void swallowCommit() {
+        swallowCommitOf("insert into event_receipts_receipt");
+    }
+
+    /** Like {@link #swallowCommit}, for the next transaction that has a statement with this text. */
+    void swallowCommitOf(String statement) {
+        statementToSwallow = statement;
         toSwallow.incrementAndGet();
+    }
+
+    /**
+     * Returns a list that gets the SQL of each further round trip when its response begins. It leaves out the pool's
+     * pings, which have no SQL, and the driver's setup of a connection.
+     */
+    List<String> recordRoundTrips() {
+        List<String> recorded = new CopyOnWriteArrayList<>();
+        roundTrips = recorded;
+        return recorded;
     }
 
     int swallowed() {
@@ -84,8 +107,9 @@ final class Proxy implements AutoCloseable {
 
         private final Socket client;
         private final Socket server;
-        private final Set<String> inserts = new HashSet<>();
-        private volatile boolean inserting;
+        private final Map<String, String> preparedByName = new HashMap<>();
+        private final List<String> ofRoundTrip = new ArrayList<>();
+        private final List<String> ofTransaction = new ArrayList<>();
 
         Connection(Socket client) throws IOException {
             this.client = client;
@@ -120,8 +144,11 @@ final class Proxy implements AutoCloseable {
                     byte[] content = input.readNBytes(length - Integer.BYTES);
                     if (requests) {
                         watch(type, content);
-                    } else if (type == 'Z' && content[0] == 'I' && isSwallowed()) {
-                        return;
+                    } else {
+                        endRoundTrip();
+                        if (type == 'Z' && content[0] == 'I' && isSwallowed()) {
+                            return;
+                        }
                     }
                     while (network == Network.SILENT) {
                         LockSupport.parkNanos(1_000_000);
@@ -140,27 +167,34 @@ final class Proxy implements AutoCloseable {
             }
         }
 
-        /** Notes the execution of a statement that inserts receipts: Parse names it, Bind uses it. */
-        private void watch(int type, byte[] content) {
-            if (type == 'P' || type == 'B') {
-                String[] texts = new String(content, StandardCharsets.ISO_8859_1).split("\0", 3);
-                if (type == 'P') {
-                    if (texts[1].contains("insert into event_receipts_receipt")) {
-                        inserts.add(texts[0]);
-                    } else {
-                        inserts.remove(texts[0]);
-                    }
-                } else if (inserts.contains(texts[1])) {
-                    inserting = true;
-                }
+        /**
+         * Notes the execution of a statement. Query has its SQL. Otherwise, Parse names it, and Bind uses that name.
+         */
+        private synchronized void watch(int type, byte[] content) {
+            String[] texts = new String(content, StandardCharsets.ISO_8859_1).split("\0", 3);
+            if (type == 'P') {
+                preparedByName.put(texts[0], texts[1]);
+            } else if (type == 'B' || type == 'Q') {
+                String sql = type == 'Q' ? texts[0] : preparedByName.getOrDefault(texts[1], "");
+                ofRoundTrip.add(sql);
+                ofTransaction.add(sql);
+            }
+        }
+
+        private synchronized void endRoundTrip() {
+            String sql = String.join(";", ofRoundTrip);
+            ofRoundTrip.clear();
+            List<String> recorded = roundTrips;
+            if (recorded != null && !sql.isBlank() && !sql.startsWith("SET ")) {
+                recorded.add(sql);
             }
         }
 
         /** Called when the server has ended a transaction. */
-        private boolean isSwallowed() {
-            boolean inserted = inserting;
-            inserting = false;
-            if (inserted && toSwallow.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+        private synchronized boolean isSwallowed() {
+            boolean matches = ofTransaction.stream().anyMatch(sql -> sql.contains(statementToSwallow));
+            ofTransaction.clear();
+            if (matches && toSwallow.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
                 swallowed.incrementAndGet();
                 return true;
             }

@@ -24,10 +24,16 @@ import org.springframework.util.StringUtils;
 
 /**
  * Pauses and resumes consumers. The events of a paused consumer are still recorded, but none is released from its
- * ordering key or leased. Workers read the pauses in each transaction that could do so, so no instance can miss one.
+ * ordering key or leased. Each statement that could do so checks the pause, so no instance can miss one.
  */
 @Service
 public class PauseService implements SmartInitializingSingleton {
+
+    /**
+     * The SQL condition that the consumer {@code :consumer} is paused. Use it in a query's limit, because in a
+     * {@code where} clause, H2 would test it for each message of the backlog.
+     */
+    static final String IS_PAUSED = "exists (select 1 from event_receipts_pause where consumer = :consumer and paused)";
 
     private static final Logger log = LoggerFactory.getLogger(PauseService.class);
 

@@ -2,23 +2,23 @@ package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.outbound.outbox.KeyPosition.Turn;
 import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.Pipeline;
+import dev.eventreceipts.support.database.Pipeline.Result;
 import dev.eventreceipts.support.database.SqlValues;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
-import org.springframework.jdbc.core.JdbcTemplate;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
@@ -35,10 +35,18 @@ public class Sequencer {
 
     private static final int BATCH = 500;
 
-    private static final String FIND_DUE = """
+    static final String FIND_DUE = """
             select receipt, ordering_key from event_receipts_outbox
-            where consumer = ? and check_at between ? and current_timestamp
-            order by consumer, check_at limit\s""" + BATCH;
+            where consumer = :consumer and check_at between :bound and current_timestamp
+            order by consumer, check_at limit (select case when %s then 0 else %s end)""".formatted(PauseService.IS_PAUSED, BATCH);
+
+    /** Locks the consumer's row if a check is due. It finds nothing while another instance holds that lock. */
+    private static final String LOCK_IF_DUE = """
+            select consumer from event_receipts_sequencer
+            where consumer = :consumer and not %s and (select check_at from event_receipts_outbox
+                where consumer = :consumer and check_at between :bound and current_timestamp
+                order by consumer, check_at limit 1) is not null
+            for update skip locked""".formatted(PauseService.IS_PAUSED);
 
     /**
      * Finds the messages that have just finished. After a pause, their keys would otherwise wait until every message of
@@ -47,7 +55,7 @@ public class Sequencer {
     private static final String FIND_LATEST_DUE = """
             select receipt, ordering_key from (
                 select receipt, ordering_key, state from event_receipts_outbox
-                where consumer = ? and check_at between ? and current_timestamp
+                where consumer = :consumer and check_at between :bound and current_timestamp
                 order by consumer desc, check_at desc limit %s) latest
             where state <> 'waiting'""".formatted(BATCH);
 
@@ -60,31 +68,35 @@ public class Sequencer {
                 (select receipt from event_receipts_outbox
                     where ordering_key = k.id and state = (select 'pending') and (check_at <= current_timestamp) is true
                     order by ordering_key, state, version, arrived_at, place limit 1) as receipt
-            from unnest(cast(? as uuid array)) k (id)""";
+            from unnest(cast(:keys as uuid array)) k (id)""";
 
     /**
      * For each key that has no message released for sending, finds its first waiting message and its newest confirmed
      * one. The index puts messages without a version (a count or an event time to sort by) before all others, so each
-     * of the two is searched once with a version and once without. The states are written as subqueries to hide them
-     * from PostgreSQL's planner: if no message was waiting when it last collected statistics, it would read all waiting
-     * messages for each key.
+     * of the two is searched once with a version and once without, and the result has them in that order. The states
+     * are written as subqueries to hide them from PostgreSQL's planner: if no message was waiting when it last
+     * collected statistics, it would read all waiting messages for each key. The result is joined, because H2 would
+     * repeat all searches for each row of {@code receipt = any(…)}.
      */
     private static final String FIND_CANDIDATES = """
-            select k.id,
-                (select receipt from event_receipts_outbox
+            select receipt, ordering_key, state, order_mode, is_counted, version, arrived_at, place
+            from unnest(array(select case searches.n
+                when 1 then (select receipt from event_receipts_outbox
                     where ordering_key = k.id and state = (select 'waiting') and version > :none
-                    order by ordering_key, state, version, arrived_at, place limit 1),
-                (select receipt from event_receipts_outbox
+                    order by ordering_key, state, version, arrived_at, place limit 1)
+                when 2 then (select receipt from event_receipts_outbox
                     where ordering_key = k.id and state = (select 'waiting') and version <= :none
-                    order by ordering_key, state, version, arrived_at, place limit 1),
-                (select receipt from event_receipts_outbox
+                    order by ordering_key, state, version, arrived_at, place limit 1)
+                when 3 then (select receipt from event_receipts_outbox
                     where ordering_key = k.id and state = (select 'confirmed') and version > :none
-                    order by ordering_key desc, state desc, version desc, arrived_at desc, place desc limit 1),
-                (select receipt from event_receipts_outbox
-                    where ordering_key = k.id and state = (select 'confirmed') and version <= :none
                     order by ordering_key desc, state desc, version desc, arrived_at desc, place desc limit 1)
-            from unnest(cast(? as uuid array)) k (id)
-            where (select 1 from event_receipts_outbox where head_of = k.id) is null""".replace(":none", Long.toString(KeyPosition.NO_VERSION));
+                when 4 then (select receipt from event_receipts_outbox
+                    where ordering_key = k.id and state = (select 'confirmed') and version <= :none
+                    order by ordering_key desc, state desc, version desc, arrived_at desc, place desc limit 1) end
+                from unnest(cast(:keys as uuid array)) k (id), (values (1), (2), (3), (4)) searches (n)
+                where (select 1 from event_receipts_outbox where head_of = k.id) is null)) found (id)
+                left join %s m on m.receipt = found.id
+            where m.receipt is not null order by version desc""".replace(":none", Long.toString(KeyPosition.NO_VERSION));
 
     /**
      * Finds a waiting message that has a count or an event time to sort by, and that arrived before a given message. It
@@ -93,16 +105,12 @@ public class Sequencer {
     private static final String FIND_EARLIER_ARRIVAL = """
             select 1 from (
                 select arrived_at, place from event_receipts_outbox
-                where ordering_key = ? and state = (select 'waiting') and version > ?
+                where ordering_key = :key and state = (select 'waiting') and version > :none
                 order by ordering_key, state, version, arrived_at, place limit 1000) waiting
-            where (arrived_at, place) < (?, ?) limit 1""";
+            where (arrived_at, place) < (:arrivedAt, :place) limit 1""";
 
-    private static final String READ_POSITIONS = """
-            select receipt, order_mode, is_counted, version, arrived_at, place from event_receipts_outbox
-            where receipt = any(?)""";
-
-    private final Database database;
-    private final JdbcTemplate jdbc;
+    private final String insertLockRow;
+    private final String findCandidates;
     private final MessageUpdater updates;
 
     private final Set<String> consumersWithOrderedMessages = ConcurrentHashMap.newKeySet();
@@ -119,17 +127,16 @@ public class Sequencer {
         static final Progress BLOCKED = new Progress(false, true, List.of());
     }
 
-    /**
-     * An ordering key whose next message must be chosen, with the messages that the choice depends on.
-     *
-     * @param waiting one or two messages, of which one is the first that waits
-     * @param confirmed up to two messages, of which one is the newest that is confirmed
-     */
-    private record Candidate(UUID key, List<UUID> waiting, List<UUID> confirmed) {}
+    /** A message that asks for a check of its key; its id is null if a search for the key has found none. */
+    private record Check(@Nullable UUID message, UUID key) {}
 
-    Sequencer(Database database, JdbcTemplate jdbc, MessageUpdater updates) {
-        this.database = database;
-        this.jdbc = jdbc;
+    /** A waiting or confirmed message on which the choice of its key's next message depends. */
+    private record Candidate(UUID id, UUID key, boolean isWaiting, KeyPosition position) {}
+
+    Sequencer(Database database, MessageUpdater updates) {
+        this.insertLockRow = database.dialect().insertKeySql("event_receipts_sequencer", "consumer");
+        this.findCandidates = FIND_CANDIDATES.formatted(
+                database.dialect().tableForJoin("event_receipts_outbox", "receipt", "found.id"));
         this.updates = updates;
     }
 
@@ -146,96 +153,89 @@ public class Sequencer {
     }
 
     /**
-     * Releases the next message for sending, for each of the consumer's keys that needs one. Call it in a write
-     * transaction.
+     * Releases the next message for sending, for each of the consumer's keys that needs one, unless the consumer is
+     * paused. Call it in a write transaction. It usually takes two round trips, and leaves its last updates queued.
      *
      * @param bound the earliest {@code check_at} to search for
      */
-    Progress advance(String consumer, Instant bound) {
-        Map<UUID, UUID> due = findChecks(FIND_DUE, consumer, SqlValues.timestamp(bound));
+    Progress advance(Pipeline pipeline, String consumer, Instant bound) {
+        Map<String, Object> range = Map.of("consumer", consumer, "bound", SqlValues.timestamp(bound));
+        Result<List<String>> lock = pipeline.query(LOCK_IF_DUE, range, (row, number) -> row.getString(1));
+        Map<UUID, UUID> due = findChecks(pipeline, FIND_DUE, range);
         if (due.isEmpty()) {
             return Progress.NONE;
         }
         noteOrderedMessages(consumer);
-        if (!tryLock(consumer)) {
+        if (lock.get().isEmpty()) { // Another instance holds the lock, or the row does not exist yet.
+            pipeline.update(insertLockRow, Map.of("consumer", consumer));
             return Progress.BLOCKED;
         }
         boolean hasBacklog = due.size() == BATCH;
         if (hasBacklog) {
-            due.putAll(findChecks(FIND_LATEST_DUE, consumer, SqlValues.timestamp(bound)));
-            due.putAll(findChecks(FIND_DUE_RETRIES, SqlValues.ids(Set.copyOf(due.values()))));
+            due.putAll(findChecks(pipeline, FIND_LATEST_DUE, range));
+            due.putAll(findChecks(pipeline, FIND_DUE_RETRIES, keysOf(due)));
         }
-        int checked = updates.lineUp(List.copyOf(due.keySet()));
-        List<UUID> superseded = chooseHeads(Set.copyOf(due.values()));
-        boolean hasAdvancedFullBatch = hasBacklog && checked > 0;
+        Result<Integer> checked = updates.lineUp(pipeline, List.copyOf(due.keySet()));
+        List<Candidate> candidates = pipeline.query(findCandidates, keysOf(due), Sequencer::toCandidate)
+                .get();
+        List<UUID> superseded = chooseHeads(pipeline, candidates);
+        boolean hasAdvancedFullBatch = hasBacklog && checked.get() > 0;
         boolean hasMore = hasAdvancedFullBatch || !superseded.isEmpty();
-        boolean isBlocked = checked < due.size();
+        boolean isBlocked = checked.get() < due.size();
         return new Progress(hasMore, isBlocked, superseded);
     }
 
     /** Returns the ordering key of each message that the query finds. */
-    private Map<UUID, UUID> findChecks(String query, Object... parameters) {
+    private static Map<UUID, UUID> findChecks(Pipeline pipeline, String query, Map<String, Object> parameters) {
         Map<UUID, UUID> keys = new HashMap<>();
-        jdbc.query(
-                query,
-                row -> {
-                    UUID message = row.getObject("receipt", UUID.class);
-                    if (message != null) {
-                        keys.put(message, row.getObject("ordering_key", UUID.class));
-                    }
-                },
-                parameters);
+        for (Check check : pipeline.query(query, parameters, Sequencer::toCheck).get()) {
+            if (check.message != null) {
+                keys.put(check.message, check.key);
+            }
+        }
         return keys;
     }
 
-    /**
-     * Tries to lock the consumer's row in the sequencer table. Returns false while another instance holds the lock, and
-     * at the very first call, which only inserts the row.
-     */
-    private boolean tryLock(String consumer) {
-        String lock = "select consumer from event_receipts_sequencer where consumer = ? for update skip locked";
-        if (!jdbc.queryForList(lock, consumer).isEmpty()) {
-            return true;
-        }
-        String insert = "insert into event_receipts_sequencer (consumer) values (?)";
-        database.shared().insertMissing(insert, "consumer", Collections.singletonList(new Object[] {consumer}));
-        return false;
+    private static Map<String, Object> keysOf(Map<UUID, UUID> checks) {
+        return Map.of("keys", SqlValues.ids(Set.copyOf(checks.values())));
     }
 
     /**
      * Releases the first waiting message of each key that has no released message (no <em>head</em>). Returns the
      * messages that were superseded instead; the next call of {@link #advance} checks their keys again.
      */
-    private List<UUID> chooseHeads(Set<UUID> keys) {
-        List<Candidate> candidates = findCandidates(keys);
-        Map<UUID, KeyPosition> positions = readPositions(candidates);
+    private List<UUID> chooseHeads(Pipeline pipeline, List<Candidate> candidates) {
+        Map<UUID, List<Candidate>> confirmedByKey = groupByKey(candidates, each -> !each.isWaiting);
         List<UUID> heads = new ArrayList<>();
         List<UUID> overtaken = new ArrayList<>();
         List<UUID> superseded = new ArrayList<>();
-        for (Candidate candidate : candidates) {
-            UUID first = findFirst(candidate, positions);
-            KeyPosition own = positions.get(first);
-            Turn turn = candidate.confirmed.stream()
-                    .map(positions::get)
-                    .map(confirmed -> own == null || confirmed == null ? Turn.IN_ORDER : own.turnAfter(confirmed))
+        for (List<Candidate> waiting :
+                groupByKey(candidates, Candidate::isWaiting).values()) {
+            Candidate first = chooseFirst(pipeline, waiting);
+            Turn turn = confirmedByKey.getOrDefault(first.key, List.of()).stream()
+                    .map(confirmed -> first.position.turnAfter(confirmed.position))
                     .max(Comparator.naturalOrder())
                     .orElse(Turn.IN_ORDER);
             switch (turn) {
-                case IN_ORDER -> heads.add(first);
+                case IN_ORDER -> heads.add(first.id);
                 case OVERTAKEN -> {
-                    heads.add(first);
-                    overtaken.add(first);
+                    heads.add(first.id);
+                    overtaken.add(first.id);
                 }
-                case SUPERSEDED -> superseded.add(first);
+                case SUPERSEDED -> superseded.add(first.id);
             }
         }
         if (!heads.isEmpty()) {
-            updates.promote(heads, overtaken);
+            updates.promote(pipeline, heads, overtaken);
         }
         if (!superseded.isEmpty()) {
-            updates.supersede(superseded);
+            updates.supersede(pipeline, superseded);
         }
         return superseded;
+    }
+
+    private static Map<UUID, List<Candidate>> groupByKey(List<Candidate> candidates, Predicate<Candidate> filter) {
+        return candidates.stream().filter(filter).collect(Collectors.groupingBy(Candidate::key));
     }
 
     /**
@@ -244,65 +244,37 @@ public class Sequencer {
      * before it. For example, if an update of 10:30, a deletion without a time and a delayed update of 10:15 arrive in
      * this order, they are sent as 10:15, 10:30, deletion.
      */
-    private UUID findFirst(Candidate candidate, Map<UUID, KeyPosition> positions) {
-        UUID first = candidate.waiting.get(0);
-        UUID last = candidate.waiting.get(candidate.waiting.size() - 1);
-        KeyPosition ofFirst = positions.get(first);
-        KeyPosition ofLast = positions.get(last);
-        if (ofFirst == null || ofLast == null || !ofLast.isOlderThan(ofFirst)) {
-            return first;
-        }
-        return hasEarlierArrival(candidate.key, ofLast) ? first : last;
+    private static Candidate chooseFirst(Pipeline pipeline, List<Candidate> waiting) {
+        Candidate first = waiting.get(0);
+        Candidate last = waiting.get(waiting.size() - 1);
+        return last.position.isOlderThan(first.position) && !hasEarlierArrival(pipeline, last) ? last : first;
     }
 
-    private boolean hasEarlierArrival(UUID key, KeyPosition position) {
-        OffsetDateTime arrival = SqlValues.timestamp(position.arrivedAt());
-        return !jdbc.queryForList(FIND_EARLIER_ARRIVAL, key, KeyPosition.NO_VERSION, arrival, position.place())
+    private static boolean hasEarlierArrival(Pipeline pipeline, Candidate message) {
+        Map<String, Object> parameters = Map.of(
+                "key",
+                message.key,
+                "none",
+                KeyPosition.NO_VERSION,
+                "arrivedAt",
+                SqlValues.timestamp(message.position.arrivedAt()),
+                "place",
+                message.position.place());
+        return !pipeline.query(FIND_EARLIER_ARRIVAL, parameters, (row, number) -> true)
+                .get()
                 .isEmpty();
     }
 
-    private List<Candidate> findCandidates(Set<UUID> keys) {
-        List<Candidate> found = new ArrayList<>();
-        jdbc.query(
-                FIND_CANDIDATES,
-                row -> {
-                    List<UUID> waiting = readTwoIds(row, 2);
-                    if (!waiting.isEmpty()) {
-                        found.add(new Candidate(row.getObject(1, UUID.class), waiting, readTwoIds(row, 4)));
-                    }
-                },
-                SqlValues.ids(keys));
-        return found;
+    private static Check toCheck(ResultSet row, int number) throws SQLException {
+        return new Check(row.getObject("receipt", UUID.class), row.getObject("ordering_key", UUID.class));
     }
 
-    private static List<UUID> readTwoIds(ResultSet row, int firstColumn) throws SQLException {
-        return Stream.of(row.getObject(firstColumn, UUID.class), row.getObject(firstColumn + 1, UUID.class))
-                .filter(Objects::nonNull)
-                .toList();
-    }
-
-    /**
-     * Reads the values by which the candidates' messages are sorted. It skips keys with only one message, because there
-     * is nothing to compare.
-     */
-    private Map<UUID, KeyPosition> readPositions(List<Candidate> candidates) {
-        List<UUID> ids = new ArrayList<>();
-        for (Candidate candidate : candidates) {
-            if (candidate.waiting.size() + candidate.confirmed.size() > 1) {
-                ids.addAll(candidate.waiting);
-                ids.addAll(candidate.confirmed);
-            }
-        }
-        Map<UUID, KeyPosition> positions = new HashMap<>();
-        if (!ids.isEmpty()) {
-            jdbc.query(
-                    READ_POSITIONS,
-                    row -> {
-                        positions.put(row.getObject("receipt", UUID.class), toPosition(row));
-                    },
-                    SqlValues.ids(ids));
-        }
-        return positions;
+    private static Candidate toCandidate(ResultSet row, int number) throws SQLException {
+        return new Candidate(
+                row.getObject("receipt", UUID.class),
+                row.getObject("ordering_key", UUID.class),
+                MessageState.parse(row.getString("state")) == MessageState.WAITING,
+                toPosition(row));
     }
 
     private static KeyPosition toPosition(ResultSet row) throws SQLException {

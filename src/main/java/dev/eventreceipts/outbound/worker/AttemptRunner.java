@@ -155,7 +155,7 @@ final class AttemptRunner {
         boolean hasOpenedBreaker =
                 planner.attemptEnded(ended.message().id(), ended.result().availability());
         if (hasOpenedBreaker) {
-            messages.expireReady();
+            messages.revokeReady();
         }
         planner.countResult(ended.message().leasedFrom(), isConfirmed);
         if (sender.confirmsInOwnTransaction()) {

@@ -219,22 +219,21 @@ final class ConsumerWorker {
 
     /**
      * Stores the results of finished attempts, leases messages for the target's unused concurrency, and starts the
-     * threads that send them.
+     * threads that send them. Prefetched messages start first, so that they run while the worker waits for the
+     * database.
      */
     private Sequencer.Progress fillSlots() throws InterruptedException {
-        int reserved = isStopping ? 0 : sender.reserve(consumer, slots.countFree());
-        int started = 0;
+        if (!isStopping) {
+            slots.reserve();
+        }
         try {
-            Sequencer.Progress keys = leases.storeResultsAndLease(reserved * planner.messagesPerSlot());
+            slots.startForReady(this::wakeUp);
+            Sequencer.Progress keys = leases.storeResultsAndLease(slots.countWanted());
             leases.load();
-            int needed = Math.min(reserved, messages.countReady());
-            while (started < needed) {
-                slots.start(this::wakeUp);
-                started++;
-            }
+            slots.startForReady(this::wakeUp);
             return keys;
         } finally {
-            sender.release(consumer, reserved - started);
+            slots.releaseUnused();
         }
     }
 

@@ -6,6 +6,7 @@ import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.OutboxStore;
 import dev.eventreceipts.outbound.outbox.OutboxStore.Lease;
+import dev.eventreceipts.outbound.outbox.OutboxStore.Leased;
 import dev.eventreceipts.outbound.outbox.OutboxStore.Round;
 import dev.eventreceipts.outbound.outbox.Sequencer;
 import dev.eventreceipts.outbound.outbox.Target;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 
@@ -30,6 +32,12 @@ final class LeaseManager {
      * could outlast the lease.
      */
     private static final Duration MAX_WAIT_AFTER_LEASE = OutboxStore.LEASE_GRACE.minusSeconds(5);
+
+    /**
+     * How long the worker looks for a lease whose commit is unknown. The commit travels with the statements, so the
+     * database may still reach it after the connection has broken. A statement waits up to two seconds for a lock.
+     */
+    private static final Duration MAX_WAIT_FOR_COMMIT = Duration.ofSeconds(3);
 
     private final String consumer;
     private final Target target;
@@ -52,8 +60,8 @@ final class LeaseManager {
      */
     private @Nullable OpenLease openLease;
 
-    /** @param earliestEnd the end of the lease, once the database has confirmed it */
-    private record OpenLease(UUID id, Instant at, Instant earliestEnd) {}
+    /** @param plannedAt a time before the lease was planned, and therefore before it began */
+    private record OpenLease(Lease lease, Instant plannedAt) {}
 
     LeaseManager(
             String consumer,
@@ -92,7 +100,8 @@ final class LeaseManager {
     }
 
     /**
-     * Stores the results of finished attempts, and leases up to {@code wanted} messages, in one transaction.
+     * Stores the results of finished attempts, and leases up to {@code wanted} messages, in one transaction. The
+     * messages usually come with the commit; call {@link #load} for those that do not.
      *
      * @return whether the {@link Sequencer} still has keys to check, and which messages it has superseded
      */
@@ -101,18 +110,20 @@ final class LeaseManager {
             return Sequencer.Progress.NONE;
         }
         unstored.addAll(messages.drainFinished());
+        Instant plannedAt = clock.instant();
         int limit = messages.wantsMore() ? wanted : 0;
         List<LeaseQuota> quotas = planner.planLease(limit);
         if (quotas.isEmpty() && unstored.isEmpty()) {
             return Sequencer.Progress.NONE;
         }
-        Lease lease = new Lease(UUID.randomUUID(), limit, quotas);
-        Instant start = clock.instant();
+        Lease lease = new Lease(UUID.randomUUID(), consumer, target, limit, quotas, messages.freeBytes());
         if (!quotas.isEmpty()) { // Remember the lease first: the commit may succeed even if the call fails.
-            openLease = new OpenLease(lease.id(), start, Instant.EPOCH);
+            openLease = new OpenLease(lease, plannedAt);
         }
-        Round round = store.storeResultsAndLease(consumer, target, unstored, lease);
-        openLease = round.leaseEnd() == null ? null : new OpenLease(lease.id(), start, round.leaseEnd());
+        Round round = store.storeResultsAndLease(unstored, lease);
+        if (round.leased() != null) {
+            enqueue(round.leased(), plannedAt);
+        }
 
         unstored.forEach(each -> publisher.publishEvent(AttemptEnded.of(each)));
         unstored.clear();
@@ -124,31 +135,39 @@ final class LeaseManager {
         publisher.publishEvent(new AttemptEnded(message, MessageState.SUPERSEDED, "", "", null, false));
     }
 
-    /** Loads the messages of the last lease, and queues them for the {@link SenderPool}. */
+    /** Loads the messages of the last lease, unless they have come with its commit. */
     void load() {
-        OpenLease lease = openLease;
-        if (lease == null) {
+        OpenLease open = openLease;
+        if (open == null) {
             return;
         }
-        OutboxStore.Leased leased = store.findLeased(consumer, lease.id, lease.earliestEnd, messages.freeBytes());
+        boolean mayStillCommit = clock.instant().isBefore(open.plannedAt.plus(MAX_WAIT_FOR_COMMIT));
+        List<Leased> leased = store.findLeased(open.lease);
+        if (!leased.isEmpty() || !mayStillCommit) {
+            enqueue(leased, open.plannedAt);
+        }
+    }
+
+    /** Queues the messages of a lease for the {@link SenderPool}. */
+    private void enqueue(List<Leased> leased, Instant plannedAt) {
         openLease = null; // Cleared now, so that these messages cannot be loaded and sent a second time.
 
-        List<OutboxMessage> loaded = withoutRunning(leased.loaded());
-        loaded.forEach(message -> planner.attemptStarted(message.id(), message.leasedFrom()));
-        if (clock.instant().isBefore(lease.at.plus(MAX_WAIT_AFTER_LEASE))) {
-            messages.addReady(loaded);
+        List<OutboxMessage> loaded = withoutRunning(leased.stream().filter(Leased::isLoaded));
+        if (clock.instant().isBefore(plannedAt.plus(MAX_WAIT_AFTER_LEASE)) && !messages.isRevoked(plannedAt)) {
+            loaded.forEach(message -> planner.attemptStarted(message.id(), message.leasedFrom()));
+            messages.addReady(loaded, plannedAt);
         } else {
             unsent.addAll(loaded);
         }
-        unsent.addAll(withoutRunning(leased.excess()));
+        unsent.addAll(withoutRunning(leased.stream().filter(each -> !each.isLoaded())));
     }
 
     /**
      * Leaves out the messages that this instance is still sending. Such a message can be leased again if its attempt
      * has outlasted the earlier lease.
      */
-    private List<OutboxMessage> withoutRunning(List<OutboxMessage> leased) {
-        return leased.stream()
+    private List<OutboxMessage> withoutRunning(Stream<Leased> leased) {
+        return leased.map(Leased::message)
                 .filter(message -> !planner.isSending(message.id()))
                 .toList();
     }

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  * slot is left for new messages, so that the backlog of an outage drains quickly. Any failed attempt resets that.
  *
  * <p><b>Messages are prefetched for a quick handler</b>, so that it can take the next one at once. Each quick success
- * adds one message per slot, up to sixteen. One slow or failed attempt resets that to one.
+ * adds one message per slot, up to sixteen. One slow or failed attempt resets that to one. The queue of prefetched
+ * messages is refilled when it is half empty, so that no slot waits for the database.
  *
  * <p><b>An unavailable target gets only probes</b>, when its {@link CircuitBreaker} allows them.
  */
@@ -108,9 +109,20 @@ final class LeasePlanner {
         return batchLimit;
     }
 
-    /** How many messages should be leased for each further attempt that could start now. */
-    synchronized int messagesPerSlot() {
-        return Math.max(messagesPerSlot, batchLimit);
+    /**
+     * Returns how many messages the next lease should cover. When they are leased ahead, they and those that wait or
+     * run never exceed sixteen for each slot, which bounds the calls that can still follow a pause. A listener that
+     * takes lists gets no lease while messages wait, because the messages of a batch must have the same lease.
+     *
+     * @param freeSlots the attempts that could start now
+     * @param ready the leased messages that wait for a slot
+     */
+    synchronized int countWanted(int freeSlots, int busySlots, int ready) {
+        if (!isHandlerQuick() || batchSize > 1) {
+            return ready > 0 ? 0 : freeSlots * Math.max(messagesPerSlot, batchLimit);
+        }
+        int capacity = (freeSlots + busySlots) * messagesPerSlot - busySlots;
+        return ready > capacity / 2 ? 0 : capacity - ready;
     }
 
     /** Whether the target is a handler whose last attempt succeeded quickly, so that messages are prefetched for it. */

@@ -32,8 +32,8 @@ final class LeasedMessages {
 
     private final InstantSource clock;
 
-    /** The messages of the last lease that no sending thread has taken yet. */
-    private final Deque<OutboxMessage> ready = new ArrayDeque<>();
+    /** The leased messages that no sending thread has taken yet, the oldest first. */
+    private final Deque<Ready> ready = new ArrayDeque<>();
 
     private final List<Attempt> finished = new ArrayList<>();
 
@@ -43,34 +43,39 @@ final class LeasedMessages {
     /** The size of the messages that are ready or being sent. */
     private long loadedBytes;
 
-    private Instant readyUntil = Instant.MIN;
+    /** The messages of a lease that was planned before this time are not sent. */
+    private Instant revokedAt = Instant.MIN;
+
     private boolean isClosed;
+
+    /** @param until the end of its wait for a sending thread */
+    private record Ready(OutboxMessage message, Instant plannedAt, Instant until) {}
 
     LeasedMessages(InstantSource clock) {
         this.clock = clock;
     }
 
-    synchronized void addReady(List<OutboxMessage> leased) {
-        ready.addAll(leased);
+    synchronized void addReady(List<OutboxMessage> leased, Instant plannedAt) {
+        Instant until = clock.instant().plus(MAX_WAIT_FOR_SLOT);
+        leased.forEach(message -> ready.add(new Ready(message, plannedAt, until)));
         loadedBytes += leased.stream().mapToLong(OutboxMessage::length).sum();
-        readyUntil = clock.instant().plus(MAX_WAIT_FOR_SLOT);
     }
 
     /**
      * Returns the next messages that may be sent together, if any. Call {@link #unload} for each of them afterwards.
      */
     synchronized List<OutboxMessage> takeBatch(int limit) {
-        if (ready.isEmpty() || !mayTakeReady()) {
+        if (!mayTakeReady()) {
             return List.of();
         }
         long joinable = ready.stream()
                 .limit(limit)
-                .takeWhile(OutboxMessage::mayJoinBatch)
+                .takeWhile(each -> each.message.mayJoinBatch())
                 .count();
         long size = Math.max(1, joinable); // A first message that may not join a batch is sent alone.
         List<OutboxMessage> batch = new ArrayList<>();
         while (batch.size() < size) {
-            batch.add(ready.remove());
+            batch.add(ready.remove().message);
         }
         return batch;
     }
@@ -103,13 +108,22 @@ final class LeasedMessages {
         if (mayTakeReady()) {
             return List.of();
         }
-        ready.forEach(this::unload);
-        return drain(ready);
+        List<OutboxMessage> unsent = drain(ready).stream().map(Ready::message).toList();
+        unsent.forEach(this::unload);
+        return unsent;
     }
 
-    /** Leaves the messages that wait for a sending thread to {@link #drainUnsent}. */
-    synchronized void expireReady() {
-        readyUntil = Instant.MIN;
+    /**
+     * Leaves the messages that wait for a sending thread to {@link #drainUnsent}, and also those of a lease that is
+     * under way.
+     */
+    synchronized void revokeReady() {
+        revokedAt = clock.instant();
+    }
+
+    /** Whether {@link #revokeReady} applies to a lease that was planned at this time. */
+    synchronized boolean isRevoked(Instant plannedAt) {
+        return plannedAt.isBefore(revokedAt);
     }
 
     /** Stops handing out messages: from now on, {@link #takeBatch} returns nothing. */
@@ -118,7 +132,7 @@ final class LeasedMessages {
     }
 
     synchronized boolean wantsMore() {
-        return !isClosed && ready.isEmpty() && freeBytes() > 0;
+        return !isClosed && freeBytes() > 0;
     }
 
     synchronized long freeBytes() {
@@ -134,7 +148,11 @@ final class LeasedMessages {
     }
 
     private boolean mayTakeReady() {
-        return !isClosed && clock.instant().isBefore(readyUntil);
+        Ready oldest = ready.peek();
+        return oldest != null
+                && !isClosed
+                && !isRevoked(oldest.plannedAt)
+                && clock.instant().isBefore(oldest.until);
     }
 
     private static <T> List<T> drain(Collection<T> items) {

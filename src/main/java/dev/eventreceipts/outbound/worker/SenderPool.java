@@ -14,6 +14,12 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
  */
 final class SenderPool {
 
+    /**
+     * After this many attempts, a slot ends and returns its connection to the pool's share. Other consumers then get
+     * their turn, and this consumer's worker refills its queue.
+     */
+    private static final int MAX_ATTEMPTS_IN_A_ROW = 8;
+
     private final String consumer;
     private final Target target;
     private final Sender sender;
@@ -22,6 +28,9 @@ final class SenderPool {
     private final AttemptRunner runner;
     private final ExecutorService threads;
     private final AtomicInteger busy = new AtomicInteger();
+
+    /** The slots that are reserved and not yet started. Only the worker's thread uses this field. */
+    private int reserved;
 
     SenderPool(
             String consumer,
@@ -42,8 +51,21 @@ final class SenderPool {
         this.threads = Executors.newCachedThreadPool(threadFactory);
     }
 
-    int countFree() {
-        return target.concurrency() - busy.get();
+    /**
+     * Reserves as many free slots as the sender {@linkplain Sender#reserve allows}. Call {@link #releaseUnused} later.
+     */
+    void reserve() throws InterruptedException {
+        reserved = sender.reserve(consumer, target.concurrency() - busy.get());
+    }
+
+    void releaseUnused() {
+        sender.release(consumer, reserved);
+        reserved = 0;
+    }
+
+    /** How many messages should be leased for the reserved and the busy slots. */
+    int countWanted() {
+        return planner.countWanted(reserved, busy.get(), messages.countReady());
     }
 
     boolean isAnyBusy() {
@@ -51,10 +73,18 @@ final class SenderPool {
     }
 
     /**
-     * Starts a sending thread, using capacity that the sender has {@linkplain Sender#reserve reserved}. When the thread
-     * is done, it releases the reservation and calls {@code whenFree}.
+     * Starts a reserved slot for each message that is ready. When a slot's thread is done, it releases the reservation
+     * and calls {@code whenFree}.
      */
-    void start(Runnable whenFree) {
+    void startForReady(Runnable whenFree) {
+        int needed = Math.min(reserved, messages.countReady());
+        for (int i = 0; i < needed; i++) {
+            start(whenFree);
+            reserved--;
+        }
+    }
+
+    private void start(Runnable whenFree) {
         busy.incrementAndGet();
         try {
             threads.execute(() -> run(whenFree));
@@ -79,16 +109,18 @@ final class SenderPool {
     }
 
     /**
-     * Sends one batch, and further batches as long as the handler is quick. Otherwise the thread returns, and the
+     * Sends one batch, and some further batches as long as the handler is quick. Otherwise the thread returns, and the
      * {@link ConsumerWorker} decides what is sent next.
      */
     private void sendReady() {
+        int attempts = 0;
         do {
             List<OutboxMessage> batch = messages.takeBatch(planner.batchLimit());
             if (batch.isEmpty()) {
                 return;
             }
             runner.run(batch);
-        } while (planner.isHandlerQuick());
+            attempts++;
+        } while (planner.isHandlerQuick() && attempts < MAX_ATTEMPTS_IN_A_ROW);
     }
 }

@@ -8,7 +8,8 @@
  *       other instances.
  *   <li>The worker asks its {@link LeasePlanner} how many messages the target may get. New messages go before retries,
  *       and while the consumer's {@link CircuitBreaker} is open, the target gets only probes.
- *   <li>{@link LeaseManager} leases that many due messages, so that no other instance sends them.
+ *   <li>{@link LeaseManager} leases that many due messages, so that no other instance sends them. For a quick handler,
+ *       it leases the next ones while the last ones still run.
  *   <li>{@link AttemptRunner} calls the {@link Sender} for each message, in one of the consumer's <em>slots</em>. A
  *       consumer has as many slots, each with a thread, as its target's {@code concurrency} allows.
  *   <li>The worker stores the result in its next round.

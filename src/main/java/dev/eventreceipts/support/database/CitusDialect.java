@@ -33,10 +33,9 @@ final class CitusDialect extends PostgresDialect {
      * qualified, because this method also runs after an application's handler, which may have changed the search path.
      */
     @Override
-    public void beginWriting(JdbcTemplate jdbc, Duration lockTimeout) {
-        super.beginWriting(jdbc, lockTimeout);
-        String onNodeOfSchema = settingsSql() + " from " + schema + ".event_receipts_turn";
-        jdbc.query(onNodeOfSchema, row -> {}, Long.toString(lockTimeout.toMillis()));
+    public void beginWriting(Pipeline pipeline, Duration lockTimeout) {
+        super.beginWriting(pipeline, lockTimeout);
+        pipeline.execute(settingsSql(lockTimeout) + " from " + schema + ".event_receipts_turn");
     }
 
     /**

@@ -11,12 +11,14 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.jdbc.DataSourceUnwrapper;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.jdbc.support.MetaDataAccessException;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -56,6 +58,7 @@ public class Database implements AutoCloseable {
     private static final Set<String> LOCK_CONFLICTS = Set.of("55P03", "40P01", "HYT00");
 
     private final TransactionTemplate transactions;
+    private final TransactionTemplate transactionsWithoutJpa;
     private final String schema;
     private final Dialect dialect;
     private final HikariDataSource deliveryPool;
@@ -78,6 +81,7 @@ public class Database implements AutoCloseable {
 
         JdbcTemplate jdbc = new JdbcTemplate(dataSource);
         this.transactions = transactions;
+        this.transactionsWithoutJpa = new TransactionTemplate(new JdbcTransactionManager(dataSource));
         this.schema = quote(Objects.requireNonNull(jdbc.queryForObject("select current_schema", String.class)));
         boolean isTest = Host.isTest(host.context().getEnvironment());
         this.dialect = product.equals("H2")
@@ -115,6 +119,26 @@ public class Database implements AutoCloseable {
     }
 
     /**
+     * Like {@link #inWriteTransaction}, for work whose statements all go through a pipeline. The settings travel with
+     * the first statements, and the commit with the last ones.
+     *
+     * @throws IllegalStateException if the caller has a transaction, which the pipeline would commit
+     */
+    public <T> T inPipelinedTransaction(Function<PipelinedTransaction, T> work) {
+        Assert.state(
+                !TransactionSynchronizationManager.isActualTransactionActive(),
+                "A pipelined transaction cannot join another one");
+        return transactionsWithoutJpa.execute(status -> {
+            var transaction = new PipelinedTransaction(dialect, shared.jdbc());
+            dialect.beginOwnTransaction(transaction, MAX_IDLE_TIME);
+            dialect.beginWriting(transaction, LOCK_TIMEOUT);
+            T result = work.apply(transaction);
+            transaction.commit();
+            return result;
+        });
+    }
+
+    /**
      * Runs queries that all see the database as it was at the first of them, so that they cannot miss a row that moves
      * from one query's range to another's. Within the caller's transaction, that transaction's isolation applies.
      */
@@ -127,7 +151,21 @@ public class Database implements AutoCloseable {
 
     /** Makes the rest of a transaction that the application has begun work like {@link #inWriteTransaction}. */
     public void joinAsWriter() {
-        dialect.beginWriting(shared.jdbc(), LOCK_TIMEOUT);
+        Pipeline.run(dialect, shared.jdbc(), pipeline -> dialect.beginWriting(pipeline, LOCK_TIMEOUT));
+    }
+
+    /** Like {@link #joinAsWriter()}, and sends the statements of {@code work} in the same round trip. */
+    public <T> T joinAsWriter(Function<Pipeline, T> work) {
+        var pipeline = new Pipeline(dialect, shared.jdbc());
+        dialect.beginWriting(pipeline, LOCK_TIMEOUT);
+        T result = work.apply(pipeline);
+        pipeline.send();
+        return result;
+    }
+
+    /** {@linkplain Dialect#limitIdleTime Limits the idle time} of a transaction that the application has begun. */
+    public void limitIdleTime(Duration limit) {
+        Pipeline.run(dialect, shared.jdbc(), pipeline -> dialect.limitIdleTime(pipeline, limit));
     }
 
     /** Whether a statement has failed because it waited in vain for the lock of another transaction. */

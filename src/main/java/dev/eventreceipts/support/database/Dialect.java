@@ -29,6 +29,9 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
     /** How many threads may write batches of incoming deliveries to the database at the same time. */
     int maxWriters();
 
+    /** Whether a {@link Pipeline} can send several statements in one round trip. Otherwise it sends each at once. */
+    boolean sendsStatementsTogether();
+
     /** Returns a JDBC URL whose connections time out if the database does not answer for a few seconds. */
     String withSocketTimeout(String url);
 
@@ -47,18 +50,29 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
     PlatformTransactionManager createTransactionManager(JdbcTemplate jdbc);
 
     /**
-     * Sets the isolation level read committed and {@linkplain #limitIdleTime limits the idle time}, in one round trip.
-     * The receiver needs that level, because after it has waited for a lock, it must see what was committed meanwhile.
-     * Call this first in each transaction that the receiver begins, and never in a listener's or a caller's.
+     * Sets the isolation level read committed and {@linkplain #limitIdleTime limits the idle time}. The receiver needs
+     * that level, because after it has waited for a lock, it must see what was committed meanwhile. Call this first in
+     * each transaction that the receiver begins, and never in a listener's or a caller's.
      */
-    void beginOwnTransaction(JdbcTemplate jdbc, Duration maxIdleTime);
+    void beginOwnTransaction(Pipeline pipeline, Duration maxIdleTime);
+
+    /** Calls {@link #beginOwnTransaction(Pipeline, Duration)} in a round trip of its own. */
+    default void beginOwnTransaction(JdbcTemplate jdbc, Duration maxIdleTime) {
+        Pipeline.run(this, jdbc, pipeline -> beginOwnTransaction(pipeline, maxIdleTime));
+    }
+
+    /**
+     * Commits, and begins a transaction for a query. The new transaction keeps the isolation level and the planner's
+     * options.
+     */
+    void commitAndBeginReading(Pipeline pipeline);
 
     /**
      * Makes the database roll the current transaction back if this instance stays silent for too long. Otherwise, an
      * instance that is frozen or cut off would hold its locks for hours. The limit is on each pause between statements,
      * not on the whole transaction, and it ends with the transaction.
      */
-    void limitIdleTime(JdbcTemplate jdbc, Duration limit);
+    void limitIdleTime(Pipeline pipeline, Duration limit);
 
     /**
      * Makes the database plan each further statement of the current transaction for the values of its parameters.
@@ -75,7 +89,7 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
      *
      * @param lockTimeout how long its statements may wait for a locked row, if the database allows concurrent writers
      */
-    void beginWriting(JdbcTemplate jdbc, Duration lockTimeout);
+    void beginWriting(Pipeline pipeline, Duration lockTimeout);
 
     /** Names the session or replication slot that has long kept the database from removing dead rows, if any has. */
     Optional<String> findOldSnapshot(JdbcTemplate jdbc);
@@ -98,16 +112,24 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
     /** See {@link SqlWriter#insertMissing(String, String, List)}. */
     void insertMissing(JdbcTemplate jdbc, String insert, String key, List<@Nullable Object[]> rows);
 
+    /** Builds a statement that inserts a row with only its key, unless it exists. The parameter is named as the key. */
+    String insertKeySql(String table, String key);
+
     /** See {@link SqlWriter#update}. */
     <T> void update(SqlWriter writer, Rows<T> rows, String assignments);
 
     /**
      * Returns the SQL to use in a join instead of the table's name, so that the table's row is always found by the
-     * primary key {@code id}. The join still needs its condition.
+     * primary key. The join still needs its condition.
      *
      * @param key the column of the other table that holds the key
      */
-    String tableForJoin(String table, String key);
+    String tableForJoin(String table, String primaryKey, String key);
+
+    /** Calls {@link #tableForJoin(String, String, String)} for a table whose primary key is {@code id}. */
+    default String tableForJoin(String table, String key) {
+        return tableForJoin(table, "id", key);
+    }
 
     /** Finds the values of a table's primary key {@code id} that lie in any of the ranges. */
     List<UUID> findKeys(JdbcTemplate jdbc, String table, List<KeyRange> ranges);

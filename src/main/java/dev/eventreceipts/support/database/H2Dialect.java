@@ -75,6 +75,11 @@ final class H2Dialect implements Dialect {
     }
 
     @Override
+    public boolean sendsStatementsTogether() {
+        return false;
+    }
+
+    @Override
     public String withSocketTimeout(String url) {
         return url;
     }
@@ -91,7 +96,12 @@ final class H2Dialect implements Dialect {
 
     /** Does nothing, because H2 sets the isolation level only for a whole session. Its default is read committed. */
     @Override
-    public void beginOwnTransaction(JdbcTemplate jdbc, Duration maxIdleTime) {}
+    public void beginOwnTransaction(Pipeline pipeline, Duration maxIdleTime) {}
+
+    @Override
+    public void commitAndBeginReading(Pipeline pipeline) {
+        pipeline.execute("commit");
+    }
 
     @Override
     public Optional<String> findOldSnapshot(JdbcTemplate jdbc) {
@@ -100,7 +110,7 @@ final class H2Dialect implements Dialect {
 
     /** Does nothing, because an embedded database has no other instance that could wait for a lock. */
     @Override
-    public void limitIdleTime(JdbcTemplate jdbc, Duration limit) {}
+    public void limitIdleTime(Pipeline pipeline, Duration limit) {}
 
     /** Does nothing, because H2 has no such setting. */
     @Override
@@ -122,8 +132,8 @@ final class H2Dialect implements Dialect {
 
     /** Waits until nobody else writes, and makes all others wait until this transaction ends. */
     @Override
-    public void beginWriting(JdbcTemplate jdbc, Duration lockTimeout) {
-        jdbc.queryForList("select id from event_receipts_turn for update");
+    public void beginWriting(Pipeline pipeline, Duration lockTimeout) {
+        pipeline.execute("select id from event_receipts_turn for update");
     }
 
     /** Needs to do nothing, because {@link #ensureDurability} covers all statements. */
@@ -171,6 +181,11 @@ final class H2Dialect implements Dialect {
     }
 
     @Override
+    public String insertKeySql(String table, String key) {
+        return "merge into %1$s (%2$s) key (%2$s) values (:%2$s)".formatted(table, key);
+    }
+
+    @Override
     public <T> void update(SqlWriter writer, Rows<T> rows, String assignments) {
         int values = rows.times().size() + rows.valueColumns().size();
         String set = assignments.formatted(Collections.nCopies(values, "?").toArray());
@@ -195,7 +210,7 @@ final class H2Dialect implements Dialect {
     }
 
     @Override
-    public String tableForJoin(String table, String key) {
+    public String tableForJoin(String table, String primaryKey, String key) {
         return table;
     }
 

@@ -48,6 +48,17 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
             "current_setting(case current_setting('fsync') when 'on' then 'fsync' else 'fsync is off' end) <> ''";
 
     /**
+     * The planner's options, as columns of a query. Sequential scans are disabled because a plan that was made while a
+     * table was small is still used after a burst has filled it. JIT is disabled, because the penalty for sequential
+     * scans could trigger it.
+     */
+    private static final String AVOID_SCANS =
+            "set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)";
+
+    /** After this much silence within a transaction, the server asks whether the client's host is still there. */
+    private static final int KEEPALIVE_SECONDS = 5;
+
+    /**
      * How long a connection waits for the database to answer. It is short, so that the write of a webhook can be
      * retried on a new connection while the provider still waits for the response.
      */
@@ -110,6 +121,11 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     }
 
     @Override
+    public boolean sendsStatementsTogether() {
+        return true;
+    }
+
+    @Override
     public String withSocketTimeout(String url) {
         return url + (url.contains("?") ? "&" : "?") + "socketTimeout=" + SOCKET_TIMEOUT_SECONDS;
     }
@@ -137,30 +153,39 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
 
     /** Avoids {@code Connection.setTransactionIsolation}, which changes the session that pgbouncer shares. */
     @Override
-    public void beginOwnTransaction(JdbcTemplate jdbc, Duration maxIdleTime) {
-        jdbc.execute((Statement statement) -> {
+    public void beginOwnTransaction(Pipeline pipeline, Duration maxIdleTime) {
+        pipeline.jdbc().execute((Statement statement) -> { // A lazy proxy has no connection before a statement.
             // Without auto-commit, HikariCP leaves its init SQL and its test query uncommitted, and the level cannot
             // change after a query. Otherwise, the driver sends nothing for this commit.
             statement.getConnection().commit();
-            return statement.execute("set transaction isolation level read committed; " + idleLimitSql(maxIdleTime));
+            return true;
         });
+        pipeline.execute("set transaction isolation level read committed");
+        limitIdleTime(pipeline, maxIdleTime);
+    }
+
+    /** The chain keeps read committed. At a role's default of serializable, even a query can fail to serialize. */
+    @Override
+    public void commitAndBeginReading(Pipeline pipeline) {
+        pipeline.execute("commit and chain");
+        pipeline.execute("select " + AVOID_SCANS);
     }
 
     /**
-     * Sets the idle timeout and, on Linux, the TCP timeout. The TCP timeout is needed because a server that cannot send
-     * the rest of a large result does not count as idle. On other systems, setting it would log a complaint for each
-     * transaction. The method uses {@code set} because, after a query, a handler could no longer choose its isolation
-     * level.
+     * Sets the idle timeout and, on Linux, two options of TCP for the cases in which a server does not count as idle.
+     * The TCP timeout ends a session that cannot send the rest of a large result. Together with the keepalive, it also
+     * ends a session whose client was lost in the middle of a request. On other systems, setting it would log a
+     * complaint for each transaction. The method uses {@code set} because, after a query, a handler could no longer
+     * choose its isolation level.
      */
     @Override
-    public void limitIdleTime(JdbcTemplate jdbc, Duration limit) {
-        jdbc.execute(idleLimitSql(limit));
-    }
-
-    private String idleLimitSql(Duration limit) {
+    public void limitIdleTime(Pipeline pipeline, Duration limit) {
         long millis = Math.min(limit.toMillis(), Integer.MAX_VALUE);
-        return "set local idle_in_transaction_session_timeout = " + millis
-                + (isOnLinux ? "; set local tcp_user_timeout = " + millis : "");
+        pipeline.execute("set local idle_in_transaction_session_timeout = " + millis);
+        if (isOnLinux) {
+            pipeline.execute("set local tcp_user_timeout = " + millis);
+            pipeline.execute("set local tcp_keepalives_idle = " + KEEPALIVE_SECONDS);
+        }
     }
 
     /**
@@ -199,21 +224,17 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
 
     /**
      * Sets the lock timeout, the planner's options and durability. The settings apply to this transaction only, because
-     * pgbouncer shares the connection. Sequential scans are disabled because a plan that was made while a table was
-     * small is still used after a burst has filled it.
+     * pgbouncer shares the connection.
      */
     @Override
-    public void beginWriting(JdbcTemplate jdbc, Duration lockTimeout) {
-        jdbc.query(settingsSql(), row -> {}, Long.toString(lockTimeout.toMillis()));
+    public void beginWriting(Pipeline pipeline, Duration lockTimeout) {
+        pipeline.execute(settingsSql(lockTimeout));
     }
 
-    /**
-     * The query that applies the settings of {@link #beginWriting}. Its parameter is the lock timeout, in milliseconds.
-     * JIT is disabled, because the penalty for sequential scans could trigger it.
-     */
-    final String settingsSql() {
-        return "select set_config('lock_timeout', ?, true), set_config('enable_seqscan', 'off', true),"
-                + " set_config('jit', 'off', true), " + durable();
+    /** The query that applies the settings of {@link #beginWriting}. */
+    final String settingsSql(Duration lockTimeout) {
+        return "select set_config('lock_timeout', '" + lockTimeout.toMillis() + "', true), " + AVOID_SCANS + ", "
+                + durable();
     }
 
     @Override
@@ -257,6 +278,11 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     @Override
     public void insertMissing(JdbcTemplate jdbc, String insert, String key, List<@Nullable Object[]> rows) {
         jdbc.batchUpdate(insert + skipExisting(key), rows);
+    }
+
+    @Override
+    public String insertKeySql(String table, String key) {
+        return "insert into %1$s (%2$s) values (:%2$s)".formatted(table, key) + skipExisting(key);
     }
 
     @Override
@@ -305,8 +331,9 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
      * empty, PostgreSQL read the whole table for each row.
      */
     @Override
-    public String tableForJoin(String table, String key) {
-        return "lateral (select * from %s where id >= %s order by id limit 1)".formatted(table, key);
+    public String tableForJoin(String table, String primaryKey, String key) {
+        return "lateral (select * from %1$s where %2$s >= %3$s order by %2$s limit 1)"
+                .formatted(table, primaryKey, key);
     }
 
     /**

@@ -48,6 +48,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.JsonNode;
 
 /** Order by key, as a URL sees it. The tests answer each request by hand, and each has a key of its own. */
@@ -78,6 +80,70 @@ class OrderIntegrationTests {
         String newDatabase() {
             return OnH2.Database.newDatabase();
         }
+
+        /** Deliveries wait for the round, and give up after two seconds. A quadratic statement took nine. */
+        @Test
+        void headsOfManyKeysAreChosenBeforeDeliveriesTimeOut() {
+            JdbcTemplate jdbc = running.bean(JdbcTemplate.class);
+            running.bean(TransactionTemplate.class).executeWithoutResult(transaction -> {
+                transaction.setRollbackOnly();
+                running.bean(Database.class).joinAsWriter();
+                jdbc.update("insert into event_receipts_sequencer (consumer) values ('many')");
+                for (int n = 0; n < 499; n++) {
+                    UUID key = UUID.randomUUID();
+                    jdbc.update("""
+                            insert into event_receipts_outbox (receipt, consumer, state, ordering_key, version, place, check_at)
+                            values (random_uuid(), 'many', 'confirmed', ?, 1, 0, null),
+                                (random_uuid(), 'many', 'waiting', ?, 2, 0, current_timestamp)""", key, key);
+                }
+                jdbc.execute("set query_timeout 2000");
+                try {
+                    advance("many");
+                } finally {
+                    jdbc.execute("set query_timeout 0");
+                }
+
+                assertThat(jdbc.queryForList(
+                                "select 1 from event_receipts_outbox where consumer = 'many' and state = 'pending'"))
+                        .hasSize(499);
+            });
+        }
+
+        @Test
+        void roundOfAPausedConsumerDoesNotReadItsBacklog() {
+            JdbcClient jdbc = running.bean(JdbcClient.class);
+            running.bean(TransactionTemplate.class).executeWithoutResult(transaction -> {
+                transaction.setRollbackOnly();
+                running.bean(Database.class).joinAsWriter();
+                jdbc.sql("insert into event_receipts_pause (consumer, paused) values ('paused', true)")
+                        .update();
+                jdbc.sql("""
+                        insert into event_receipts_outbox (receipt, consumer, check_at)
+                        select random_uuid(), 'paused', current_timestamp from system_range(1, 1000)""").update();
+
+                for (String sql : List.of(
+                        Sequencer.FIND_DUE,
+                        MessageUpdater.leaseSql(LeaseQuota.Queue.NEW)
+                                .replaceFirst("(?s).*any\\(array\\((.*)\\)\\)", "$1"))) {
+                    assertThat(jdbc.sql("explain analyze " + sql)
+                                    .params(Map.of(
+                                            "consumer",
+                                            "paused",
+                                            "lease",
+                                            UUID.randomUUID(),
+                                            "remaining",
+                                            1,
+                                            "quota",
+                                            1,
+                                            "limit",
+                                            1))
+                                    .param("bound", SqlValues.timestamp(Instant.EPOCH))
+                                    .query(String.class)
+                                    .single())
+                            .doesNotContainPattern("scanCount: \\d{3}");
+                }
+            });
+        }
     }
 
     @Nested
@@ -95,7 +161,6 @@ class OrderIntegrationTests {
         @Tag("plan")
         void backlogBehindOneKeyIsNotRead(int confirmedBefore) {
             JdbcTemplate jdbc = running.bean(JdbcTemplate.class);
-            Sequencer sequencer = running.bean(Sequencer.class);
             String insert = """
                     insert into event_receipts_outbox (receipt, consumer, state, ordering_key, order_mode, version,
                         place, check_at)
@@ -116,16 +181,16 @@ class OrderIntegrationTests {
             running.bean(Database.class).runInWriteTransaction(() -> {
                 jdbc.update(insert, "few", 20);
                 for (int i = 0; i < 15; i++) {
-                    sequencer.advance("many", Instant.EPOCH);
+                    advance("many");
                     jdbc.update(confirmHeads);
                 }
                 jdbc.update(insert, "backlog", 50_000);
-                sequencer.advance("many", Instant.EPOCH);
+                advance("many");
                 jdbc.update(confirmHeads);
                 jdbc.update(insert, "new", 1);
                 long before = jdbc.queryForObject(rowsRead, Long.class);
 
-                sequencer.advance("many", Instant.EPOCH);
+                advance("many");
 
                 assertThat(jdbc.queryForObject(rowsRead, Long.class) - before).isBetween(1L, 200L);
                 assertThat(jdbc.queryForList(
@@ -156,6 +221,12 @@ class OrderIntegrationTests {
 
         abstract String newDatabase();
 
+        /** Runs the Sequencer in the test's transaction, with the settings of a round. */
+        void advance(String consumer) {
+            running.bean(Database.class)
+                    .joinAsWriter(pipeline -> running.bean(Sequencer.class).advance(pipeline, consumer, Instant.EPOCH));
+        }
+
         /** Message 1 is a retry, whose check is in the middle of those that have piled up during a pause. */
         @Test
         void backlogFlowsInOrderBeforeAllOfItsMessagesAreChecked() {
@@ -178,7 +249,7 @@ class OrderIntegrationTests {
                 jdbc.update("insert into event_receipts_sequencer (consumer) values ('piled')");
                 jdbc.batchUpdate(insert, rows);
                 for (int round = 0; round < 3; round++) {
-                    running.bean(Sequencer.class).advance("piled", Instant.EPOCH);
+                    advance("piled");
                     sent.addAll(jdbc.query(
                             "select version from event_receipts_outbox where head_of = ? and state = 'pending'",
                             (row, number) -> row.getInt(1),

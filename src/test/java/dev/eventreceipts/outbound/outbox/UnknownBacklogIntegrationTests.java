@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.RunningReceiver;
-import dev.eventreceipts.outbound.outbox.LeaseQuota.Queue;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.web.CappedCount;
 import java.io.IOException;
@@ -114,14 +113,17 @@ class UnknownBacklogIntegrationTests {
     private static Stream<DynamicTest> updates() {
         var updates = running.bean(MessageUpdater.class);
         var sequencer = running.bean(Sequencer.class);
+        var database = running.bean(Database.class);
+        OutboxStore.Lease lease = new StubTarget().leaseOf("billing@1", 16);
         return Stream.of(
                 update("requestCheck", 100, () -> updates.requestCheck(KEY)),
                 update(
                         "lease",
                         100,
-                        () -> assertThat(updates.lease(
-                                        UUID.randomUUID(), new StubTarget(), "billing@1", Instant.EPOCH, Queue.NEW, 16))
-                                .hasSize(16)),
+                        () -> assertThat(database.joinAsWriter(pipeline -> updates.lease(
+                                                pipeline, lease, lease.quotas().get(0), Instant.EPOCH))
+                                        .get())
+                                .isEqualTo(16)),
                 update(
                         "skipBackoff",
                         2_000,
@@ -136,8 +138,8 @@ class UnknownBacklogIntegrationTests {
                 update(
                         "advance",
                         10_000,
-                        () -> assertThat(sequencer
-                                        .advance("stock@1", Instant.EPOCH)
+                        () -> assertThat(database.joinAsWriter(
+                                                pipeline -> sequencer.advance(pipeline, "stock@1", Instant.EPOCH))
                                         .hasMore())
                                 .isTrue()));
     }

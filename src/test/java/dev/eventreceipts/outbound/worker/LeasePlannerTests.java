@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The planner together with its circuit breaker. */
@@ -65,13 +66,33 @@ class LeasePlannerTests {
     @Test
     void quickHandlerGetsMessagesInAdvanceUntilItIsSlowOnce() {
         planner.handlerEnded(true);
-        assertThat(planner.messagesPerSlot()).isEqualTo(2);
+        assertThat(planner.countWanted(1, 0, 0)).isEqualTo(2);
         Collections.nCopies(100, true).forEach(planner::handlerEnded);
-        assertThat(planner.messagesPerSlot()).isEqualTo(16);
+        assertThat(planner.countWanted(1, 0, 0)).isEqualTo(16);
 
         planner.handlerEnded(false);
 
-        assertThat(planner.messagesPerSlot()).isOne();
+        assertThat(planner.countWanted(1, 0, 0)).isOne();
+    }
+
+    /** That limit is how many calls can still follow a pause. */
+    @ParameterizedTest
+    @CsvSource({"0, 4, 0, 60", "1, 3, 30, 31", "1, 3, 31, 0", "4, 0, 0, 64"})
+    void halfEmptyQueueIsRefilledToSixteenMessagesForEachSlot(int freeSlots, int busySlots, int ready, int wanted) {
+        Collections.nCopies(100, true).forEach(planner::handlerEnded);
+
+        assertThat(planner.countWanted(freeSlots, busySlots, ready)).isEqualTo(wanted);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "4, 200"})
+    void nothingIsLeasedAheadWithAConcurrencyOfOneOrForAList(int concurrency, int batchSize) {
+        var limited = new LeasePlanner(concurrency, batchSize, breaker);
+        Collections.nCopies(100, true).forEach(limited::handlerEnded);
+
+        assertThat(limited.countWanted(0, concurrency, 0)).isZero();
+        assertThat(limited.countWanted(1, concurrency - 1, 1)).isZero();
+        assertThat(limited.countWanted(1, concurrency - 1, 0)).isEqualTo(batchSize);
     }
 
     @Test

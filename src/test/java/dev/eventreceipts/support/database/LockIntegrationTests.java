@@ -17,12 +17,14 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +90,28 @@ class LockIntegrationTests {
                         deliveries.atomically(() -> readLimit(deliveries.jdbc())),
                         deliveries.inTransactionWithShortLockTimeout(() -> readLimit(deliveries.jdbc()))))
                 .containsExactly("30s", "30s", "30s", "30s", "5s", "5s");
+    }
+
+    /** Without the keepalive, a client that is lost in the middle of a request keeps its locks for two hours. */
+    @Test
+    void pipelinedTransactionHasTheLimitsAndSettingsOfAWriter() {
+        String sql = """
+                select name || '=' || setting from pg_settings where source = 'session' and name <> 'application_name'""";
+
+        List<String> settings = running.bean(Database.class)
+                .inPipelinedTransaction(transaction -> transaction
+                        .query(sql, Map.of(), (row, number) -> row.getString(1))
+                        .get());
+
+        assertThat(settings)
+                .contains(
+                        "idle_in_transaction_session_timeout=30000",
+                        "lock_timeout=2000",
+                        "enable_seqscan=off",
+                        "jit=off");
+        if (OS.LINUX.isCurrentOs()) {
+            assertThat(settings).contains("tcp_user_timeout=30000", "tcp_keepalives_idle=5");
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.eventreceipts.support.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -15,6 +16,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -156,6 +159,55 @@ class SharedDatabaseIntegrationTests {
                         deliveries.atomically(() -> readLevel(deliveries.jdbc())),
                         deliveries.inTransactionWithShortLockTimeout(() -> readLevel(deliveries.jdbc()))))
                 .containsOnly("read committed");
+    }
+
+    /** At serializable, the load of a lease could fail, and nothing would repeat it at once. */
+    @Test
+    void pipelinedTransactionAndTheQueryAfterItsCommitAreReadCommitted() {
+        RowMapper<String> text = (row, number) -> row.getString(1);
+
+        List<String> levels = database.inPipelinedTransaction(transaction -> List.of(
+                transaction.query(LEVEL, Map.of(), text).get().get(0),
+                transaction.commitAndQuery(LEVEL, Map.of(), text).get(0)));
+
+        assertThat(levels).containsOnly("read committed");
+    }
+
+    /** Each failed attempt has its own delay, and therefore its own statement. */
+    @Test
+    void pipelineTakesMoreParametersThanOneRequestCan() {
+        String sql = "select " + String.join(" + ", Collections.nCopies(20, ":one"));
+
+        List<Pipeline.Result<List<Integer>>> sums = database.inPipelinedTransaction(transaction -> Stream.generate(
+                        () -> transaction.query(sql, Map.of("one", 1), (row, number) -> row.getInt(1)))
+                .limit(4_000)
+                .toList());
+
+        assertThat(sums).extracting(Pipeline.Result::get).containsOnly(List.of(20));
+    }
+
+    @Test
+    void pipelinedTransactionRejectsAWriteAfterItsCommit() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> database.inPipelinedTransaction(transaction -> {
+                    transaction.commit();
+                    return transaction.update("update counter set value = value", Map.of());
+                }))
+                .withMessage("No statement may follow the commit");
+    }
+
+    @Test
+    void pipelineNeverCommitsATransactionOfTheApplication() {
+        applicationTransaction().executeWithoutResult(status -> {
+            status.setRollbackOnly();
+            database.shared().jdbc().update("insert into booked values ('rolled back', '')");
+            database.joinAsWriter(
+                    pipeline -> pipeline.update("insert into booked values ('rolled back', '')", Map.of()));
+            assertThatIllegalStateException().isThrownBy(() -> database.inPipelinedTransaction(transaction -> true));
+        });
+
+        assertThat(observer.queryForList("select 1 from booked where event = 'rolled back'"))
+                .isEmpty();
     }
 
     @Test
