@@ -8,7 +8,7 @@ import { PgBoss } from 'pg-boss'
 
 const variant = process.argv[2]
 const boss = new PgBoss({ connectionString: process.env.DATABASE_URL, schedule: false })
-boss.on('error', console.error)
+boss.on('error', error => console.error(`pg-boss: ${error.message}`))
 await boss.start()
 await boss.createQueue('payments')
 

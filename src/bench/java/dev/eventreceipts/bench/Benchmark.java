@@ -7,8 +7,10 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -19,12 +21,19 @@ import org.springframework.util.FileSystemUtils;
  * From a signed webhook of 4 KB to its committed row: a listener beside a hand-written controller, db-scheduler and
  * pg-boss. They take turns, and the medians are printed. The listener runs with a transaction for each event, like
  * db-scheduler, and in batches, like pg-boss. Two more lines measure the standalone program at {@code POST /events}.
+ * All rounds run twice: with a direct connection to the database, and then with a simulated network in between.
  */
 final class Benchmark {
 
     private static final int EVENTS = Integer.getInteger("bench.events", 6_000);
     private static final int EVENTS_FOR_LATENCY = 50 * Integer.getInteger("bench.seconds", 5);
     private static final int ROUNDS = Integer.getInteger("bench.rounds", 3);
+
+    /** Independent of {@link #EVENTS}, because the JIT compilers can be idle by chance during a short burst. */
+    private static final int EVENTS_FOR_WARM_UP = 3_000;
+
+    /** The round trip to the database for the second table; zero for no second table. */
+    private static final Duration DISTANCE = Duration.of(Long.getLong("bench.distance", 1_000), ChronoUnit.MICROS);
 
     /** These choose no garbage collector, so the results show what an application gets by default. */
     private static final String JVM_FLAGS = System.getProperty("bench.flags", "-Xms256m -Xmx256m");
@@ -48,6 +57,7 @@ final class Benchmark {
     private final Databases databases;
     private final List<ProcessHandle> processes = new ArrayList<>();
     private final List<Line> lines = new ArrayList<>();
+    private final Map<Contender, Contender.EventSender> senders = new LinkedHashMap<>();
 
     /** One line of the result. */
     private record Line(
@@ -73,6 +83,10 @@ final class Benchmark {
             System.out.printf("%s: %,.0f rows a second%n", name, figures[1]);
             bursts.add(figures);
             millis.addAll(latencies.call());
+        }
+
+        Line withoutResults() {
+            return new Line(name, burst, latencies);
         }
 
         void print() {
@@ -114,6 +128,7 @@ final class Benchmark {
         addJava(handwritten, DB_SCHEDULER, "stripe,db-scheduler", "/webhooks/stripe");
         Path listener = Databases.build("listener");
         addLibrary(Path.of("target"), "");
+        addJava(listener, "concurrent", "concurrent", LIBRARY_PATH); // A baseline may lack this profile.
         for (String profile : List.of("listener", "batches")) {
             addJava(listener, PARALLEL + profile, profile, LIBRARY_PATH);
         }
@@ -121,18 +136,30 @@ final class Benchmark {
             addLibrary(Path.of(BASELINE), "old_");
         }
 
-        List<Line> turns = new ArrayList<>(lines);
+        measureAndPrint("database on the same machine");
+        if (!DISTANCE.isZero()) {
+            databases.moveAway(DISTANCE);
+            for (var each : senders.entrySet()) {
+                each.getKey().reconnect(each.getValue());
+            }
+            measureAndPrint("database at a distance: " + databases.measureRoundTrips());
+        }
+    }
+
+    private void measureAndPrint(String heading) throws Exception {
+        List<Line> table = lines.stream().map(Line::withoutResults).toList();
+        List<Line> turns = new ArrayList<>(table);
         for (int round = 0; round < ROUNDS; round++) {
             for (Line line : turns) {
                 line.measure();
             }
             Collections.rotate(turns, 1);
         }
-        System.out.printf("%nJava %s, medians of %d rounds%n%28s", Runtime.version(), ROUNDS, "");
+        System.out.printf("%nJava %s, medians of %d rounds, %s%n%28s", Runtime.version(), ROUNDS, heading, "");
         Stream.concat(Contender.FIGURES.stream(), Stream.of("p50 ms", "p99 ms"))
                 .forEach(title -> System.out.printf("%12s", title));
         System.out.println();
-        lines.forEach(Line::print);
+        table.forEach(Line::print);
     }
 
     private void addLibrary(Path target, String prefix) throws Exception {
@@ -142,7 +169,8 @@ final class Benchmark {
         String name = prefix + "events";
         if (name.matches(ONLY)) {
             Contender program = startJava(PackagedReceiver.jar(target), name, "default", "/events");
-            program.warmUp(() -> program.measureCloudEvents(EVENTS, true));
+            program.warmUp(() -> program.measureCloudEvents(EVENTS_FOR_WARM_UP, true));
+            senders.put(program, count -> program.measureCloudEvents(count, false));
             lines.add(new Line(name + ", first", () -> program.measureCloudEvents(EVENTS, false), List::of));
             lines.add(new Line(name + ", duplicates", () -> program.measureCloudEvents(EVENTS, true), List::of));
         }
@@ -159,7 +187,8 @@ final class Benchmark {
     }
 
     private void warmUpAndAdd(Contender contender) throws Exception {
-        contender.warmUp(() -> contender.measureBurst(EVENTS, 1_000));
+        contender.warmUp(() -> contender.measureBurst(EVENTS_FOR_WARM_UP, 1_000));
+        senders.put(contender, count -> contender.measureBurst(count, 1_000));
         lines.add(new Line(contender.database(), contender, EVENTS, 1_000));
     }
 

@@ -1,5 +1,7 @@
 package dev.eventreceipts.bench;
 
+import static org.awaitility.Awaitility.await;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -37,15 +39,36 @@ record Contender(Databases databases, String database, ProcessHandle process, in
     static final List<String> FIGURES =
             List.of("answers/s", "rows/s", "statements", "own µs", "database µs", "JIT %", "bytes");
 
-    /** Repeats work until the JIT compilers have taken less than a tenth of the processor time twice in a row. */
+    private static final long MAX_WARM_UP_SECONDS = Integer.getInteger("bench.warmup", Integer.MAX_VALUE);
+
+    /**
+     * Repeats work until the JIT compilers have taken less than a tenth of the processor time twice in a row, or until
+     * the time limit has passed.
+     */
     void warmUp(Callable<?> work) throws Exception {
-        for (int quietRounds = 0; quietRounds < 2; ) {
+        Instant deadline = Instant.now().plusSeconds(MAX_WARM_UP_SECONDS);
+        for (int quietRounds = 0; quietRounds < 2 && Instant.now().isBefore(deadline); ) {
             double[] before = readCounters();
             work.call();
             double percent = percentOfJit(before, readCounters());
             System.out.printf("warm-up of %s: the JIT takes %.0f %%%n", database, percent);
             quietRounds = percent < 10 ? quietRounds + 1 : 0;
         }
+    }
+
+    /** Waits until the application handles an event again after a restart of the database, and refills its pool. */
+    void reconnect(EventSender sender) throws Exception {
+        await(database + " reconnects")
+                .atMost(Duration.ofMinutes(2))
+                .pollInSameThread()
+                .ignoreExceptions()
+                .untilAsserted(() -> sender.send(1));
+        sender.send(500);
+    }
+
+    /** Sends a number of events of the kind that the application accepts, and waits until they are handled. */
+    interface EventSender {
+        void send(int count) throws Exception;
     }
 
     private static double percentOfJit(double[] before, double[] after) {

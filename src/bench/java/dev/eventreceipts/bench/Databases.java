@@ -7,12 +7,19 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.util.Assert;
+import org.springframework.util.FileSystemUtils;
 
 /** A PostgreSQL server with enough memory and log for a benchmark, and applications that use it. */
 final class Databases implements AutoCloseable {
@@ -22,14 +29,25 @@ final class Databases implements AutoCloseable {
     /** USER_HZ, the unit of times in Linux's {@code /proc}. */
     private static final double TICKS_PER_SECOND = 100;
 
-    private final EmbeddedPostgres server;
-    private final ProcessHandle postmaster;
+    private final Path data = Files.createTempDirectory(TARGET, "bench-postgres-");
+
+    /** The port that applications connect to: the server's at first, and the proxy's after {@link #moveAway}. */
+    private final int port = PackagedReceiver.freePort();
+
     private final Map<String, JdbcClient> clients = new HashMap<>();
+    private EmbeddedPostgres server;
+    private ProcessHandle postmaster;
+    private @Nullable DelayingProxy proxy;
 
     Databases() throws IOException {
-        Path data = Files.createTempDirectory(TARGET, "bench-postgres-");
+        startServer(port);
+    }
+
+    private void startServer(int serverPort) throws IOException {
         server = PostgresServer.builder()
                 .setDataDirectory(data)
+                .setCleanDataDirectory(false)
+                .setPort(serverPort)
                 .setServerConfig("max_connections", "300")
                 .setServerConfig("shared_buffers", "1GB")
                 .setServerConfig("max_wal_size", "8GB")
@@ -38,6 +56,40 @@ final class Databases implements AutoCloseable {
                 .start();
         String pid = Files.readAllLines(data.resolve("postmaster.pid")).get(0);
         postmaster = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
+    }
+
+    /**
+     * Restarts the server on another port, and puts a {@link DelayingProxy} on the previous port. Running applications
+     * reconnect through the proxy, so their JVMs stay warm.
+     */
+    void moveAway(Duration roundTrip) throws IOException {
+        int serverPort = PackagedReceiver.freePort();
+        jdbc("postgres").sql("checkpoint").update(); // The server has only a few seconds to stop.
+        server.close();
+        postmaster.onExit().join();
+        clients.clear();
+        startServer(serverPort);
+        proxy = new DelayingProxy(port, serverPort, roundTrip);
+    }
+
+    /** Describes how long {@code select 1} takes for an application, and how long without the proxy. */
+    String measureRoundTrips() throws SQLException {
+        return "round trip %.2f ms (%.2f ms without the proxy)"
+                .formatted(medianRoundTripMillis(url("postgres")), medianRoundTripMillis(directUrl("postgres")));
+    }
+
+    private static double medianRoundTripMillis(String url) throws SQLException {
+        long[] nanos = new long[500];
+        try (Connection connection = PostgresServer.connect(url);
+                PreparedStatement select = connection.prepareStatement("select 1")) {
+            for (int i = 0; i < nanos.length; i++) {
+                long start = System.nanoTime();
+                select.execute();
+                nanos[i] = System.nanoTime() - start;
+            }
+        }
+        Arrays.sort(nanos);
+        return nanos[nanos.length / 2] / 1e6;
     }
 
     /** Starts this project's jar on a database of that name, which is created if it does not exist. */
@@ -89,19 +141,24 @@ final class Databases implements AutoCloseable {
         return PackagedReceiver.launch(jar, TARGET, environment);
     }
 
-    /** Uses one connection for each database, so that asking often costs little. */
+    /** Uses one direct connection for each database, so that asking often costs little. */
     JdbcClient jdbc(String database) {
         return clients.computeIfAbsent(
-                url(database),
+                directUrl(database),
                 url -> JdbcClient.create(new SingleConnectionDataSource(url, "postgres", "postgres", true)));
     }
 
+    /** The JDBC URL for applications. */
     String url(String database) {
+        return "jdbc:postgresql://localhost:" + port + "/" + database + "?user=postgres";
+    }
+
+    private String directUrl(String database) {
         return server.getJdbcUrl("postgres", database);
     }
 
     int port() {
-        return server.getPort();
+        return port;
     }
 
     /** Processor time that the server has used so far. */
@@ -153,6 +210,11 @@ final class Databases implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        if (proxy != null) {
+            proxy.close();
+        }
         server.close();
+        postmaster.onExit().join();
+        FileSystemUtils.deleteRecursively(data);
     }
 }

@@ -11,7 +11,7 @@ import org.springframework.stereotype.Component;
 
 /**
  * Inserts a row for each paid invoice; with the profile "keys", one at a time for each customer, and with "batches",
- * many at once.
+ * many at once. The profile "concurrent" only raises the concurrency and the size of the connection pool.
  */
 @SpringBootApplication
 public class Payments {
@@ -25,7 +25,12 @@ public class Payments {
     @Profile("!keys & !batches")
     record Unordered(JdbcTemplate jdbc) {
 
-        @WebhookListener(id = "payments", from = "stripe", type = "invoice.paid", versions = "*.basil")
+        @WebhookListener(
+                id = "payments",
+                from = "stripe",
+                type = "invoice.paid",
+                versions = "*.basil",
+                concurrency = "${payments.concurrency:}")
         void book(Invoice invoice, Receipt receipt) {
             jdbc.update(INSERT, receipt.eventId(), invoice.id(), invoice.customer(), invoice.amountPaid());
         }
