@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +46,13 @@ class RoundTripIntegrationTests {
 
     private static final String LEASE = "set state = 'sending'";
     private static final int CONNECTIONS_OF_WORKERS = 3;
+
+    /** Stops each statement that has leased a message, while a {@link Trap} is open. Empty rounds pass. */
+    private static final String TRAP = """
+            create function trap() returns trigger language plpgsql set lock_timeout = 0
+                as $$ begin perform pg_advisory_xact_lock_shared(55); return null; end $$;
+            create trigger trap after update on event_receipts_outbox
+                for each row when (new.state = 'sending') execute function trap()""";
 
     private static volatile CompletableFuture<Void> callsMayEnd = CompletableFuture.completedFuture(null);
 
@@ -82,6 +88,46 @@ class RoundTripIntegrationTests {
         }
     }
 
+    /** Holds the next round that leases a message, so that a test can prepare its failure. */
+    private static final class Trap implements AutoCloseable {
+
+        private final Connection connection = PostgresServer.connect(url);
+        private final JdbcTemplate jdbc = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
+
+        Trap() throws SQLException {
+            jdbc.execute("select pg_advisory_lock(55)");
+        }
+
+        void awaitRound() {
+            String held =
+                    "select 1 from pg_stat_activity where datname = current_database() and wait_event = 'advisory'";
+            await().until(() -> !observer.queryForList(held).isEmpty());
+        }
+
+        void release() {
+            jdbc.execute("select pg_advisory_unlock(55)");
+        }
+
+        /** Of a round's statements, only the load reads events. It waits for their table, and is then cancelled. */
+        void releaseAndFailTheLoad() {
+            jdbc.execute("begin; lock table event_receipts_event");
+            release();
+            String cancel = """
+                    select pg_cancel_backend(pid) from pg_stat_activity
+                    where datname = current_database() and wait_event = 'relation' and query like '%select m.receipt%'""";
+            await().until(() -> !observer.queryForList(cancel).isEmpty());
+            assertThat(observer.queryForList("select 1 from event_receipts_outbox where state = 'sending'"))
+                    .as("the committed lease")
+                    .hasSize(1);
+            jdbc.execute("rollback");
+        }
+
+        @Override
+        public void close() throws SQLException {
+            connection.close();
+        }
+    }
+
     @BeforeAll
     static void start() throws IOException {
         url = PostgresServer.newDatabase();
@@ -104,6 +150,7 @@ class RoundTripIntegrationTests {
                 url,
                 beans -> beans.registerBean(DataSource.class, () -> byThread),
                 "--spring.main.sources=" + Listeners.class.getName());
+        observer.execute(TRAP);
         running.cancelTasksOf("WorkerManager"); // Its poll would start further rounds at random times.
         Stream.of("unordered", "ordered").forEach(listener -> assertHandledOnce(deliver(listener)));
     }
@@ -151,7 +198,8 @@ class RoundTripIntegrationTests {
         for (int event = 0; event < 9; event++) {
             List<String> roundTrips = proxy.recordRoundTrips();
             assertHandledOnce(deliver("unordered"));
-            int commit = findCommitsOfListener(roundTrips).get(0);
+            int commit = await().until(() -> findCommitsOfListener(roundTrips), found -> !found.isEmpty())
+                    .get(0);
             await().until(() -> roundTrips.size() > commit + 1); // The worker looks for more, and is then idle.
             counts.add(commit + 1);
         }
@@ -204,12 +252,14 @@ class RoundTripIntegrationTests {
     @ParameterizedTest
     @ValueSource(strings = {"unordered", "ordered"})
     void leaseWhoseLoadFailsIsLoadedAgain(String listener) throws SQLException {
-        running.bean(PauseService.class).pause(listener, "ada", null);
-        String id = deliver(listener);
+        try (Trap trap = new Trap()) {
+            String id = deliver(listener);
+            trap.awaitRound();
 
-        resumeAndFailTheLoad(listener);
+            trap.releaseAndFailTheLoad();
 
-        assertHandledOnce(id);
+            assertHandledOnce(id);
+        }
     }
 
     @Test
@@ -221,7 +271,12 @@ class RoundTripIntegrationTests {
         deliver(EventBuilder.order().type("ordered").subject(key).time("2026-01-01T00:00:00Z"));
         String ofOtherKey = deliver("ordered");
 
-        resumeAndFailTheLoad("ordered");
+        try (Trap trap = new Trap()) {
+            running.bean(PauseService.class).resume("ordered", "ada", null);
+            running.runTasksOf("WorkerManager");
+            trap.awaitRound();
+            trap.releaseAndFailTheLoad();
+        }
 
         assertHandledOnce(ofOtherKey);
         assertThat(running.bean(MeterRegistry.class)
@@ -232,30 +287,26 @@ class RoundTripIntegrationTests {
 
     @ParameterizedTest
     @ValueSource(strings = {"unordered", "ordered"})
-    void leaseWhoseAnswerIsLostIsStillFound(String listener) {
+    void leaseWhoseAnswerIsLostIsStillFound(String listener) throws SQLException {
         int before = proxy.swallowed();
-        proxy.swallowCommitOf(LEASE);
+        try (Trap trap = new Trap()) {
+            String id = deliver(listener);
+            trap.awaitRound();
 
-        assertHandledOnce(deliver(listener));
+            proxy.swallowCommitOf(LEASE);
+            trap.release();
 
+            assertHandledOnce(id);
+        }
         assertThat(proxy.swallowed()).isEqualTo(before + 1);
     }
 
     /** The database has the whole request, so it commits although the connection has broken meanwhile. */
     @Test
     void leaseThatIsCommittedAfterTheWorkerHasLookedForItIsStillFound() throws SQLException {
-        observer.execute("""
-                create function trap() returns trigger language plpgsql set lock_timeout = 0
-                    as $$ begin perform pg_advisory_xact_lock_shared(55); return null; end $$;
-                create trigger trap after update on event_receipts_outbox
-                    for each row when (new.state = 'sending') execute function trap()""");
-        try (Connection connection = PostgresServer.connect(url);
-                Statement statement = connection.createStatement()) {
-            statement.execute("select pg_advisory_lock(55)");
+        try (Trap trap = new Trap()) {
             String id = deliver("unordered");
-            String trapped =
-                    "select 1 from pg_stat_activity where datname = current_database() and wait_event = 'advisory'";
-            await().until(() -> !observer.queryForList(trapped).isEmpty());
+            trap.awaitRound();
             List<String> roundTrips = proxy.recordRoundTrips();
 
             proxy.set(Network.CUT);
@@ -265,29 +316,9 @@ class RoundTripIntegrationTests {
                 running.runTasksOf("WorkerManager");
                 return roundTrips.stream().anyMatch(sql -> sql.startsWith("select m.receipt"));
             });
-            statement.execute("select pg_advisory_unlock(55)");
+            trap.release();
 
             assertHandledOnce(id);
-        } finally {
-            observer.execute("drop function trap cascade");
-        }
-    }
-
-    /** Of a round's statements, only the load reads events. It waits for their table, and is then cancelled. */
-    private static void resumeAndFailTheLoad(String listener) throws SQLException {
-        try (Connection connection = PostgresServer.connect(url);
-                Statement statement = connection.createStatement()) {
-            statement.execute("begin; lock table event_receipts_event");
-            running.bean(PauseService.class).resume(listener, "ada", null);
-            running.runTasksOf("WorkerManager");
-            String cancel = """
-                    select pg_cancel_backend(pid) from pg_stat_activity
-                    where datname = current_database() and wait_event_type = 'Lock' and query like '%select m.receipt%'""";
-            await().until(() -> !observer.queryForList(cancel).isEmpty());
-
-            assertThat(observer.queryForList("select 1 from event_receipts_outbox where state = 'sending'"))
-                    .as("the committed lease")
-                    .hasSize(1);
         }
     }
 
