@@ -61,7 +61,12 @@ public interface Receipt {
     @Nullable
     String schemaVersionName();
 
-    /** {@return the contract's <code>result-version</code> when the event was recorded} */
+    /**
+     * Returns the version of the code or contract that has made the {@link #projection}.
+     *
+     * @return in a listener, the {@link WebhookListener#resultVersion} of the running code; otherwise the consumer's
+     *     result version when the event was recorded
+     */
     int resultVersion();
 
     /**

@@ -226,4 +226,29 @@ public @interface WebhookListener {
      * @return a number from 1 to 1000000; empty for no limit
      */
     String maxAttempts() default "";
+
+    /**
+     * How long an event waits after the method has thrown an exception or timed out. For example, <code>
+     * {"10s", "1m", "1h"}</code> waits ten seconds after the first failure, a minute after the second, and an hour
+     * after each further one. Each delay varies by up to a fifth, so that events that have failed together are not
+     * retried together.
+     *
+     * <p>An attempt that was lost in a crash, or that got no database connection, is followed by the default delay. A
+     * restart, and resuming a paused listener, retry the events at once. An incident opens when an event has been
+     * failing for 15 seconds, so with a longer first delay, a single failure opens one.
+     *
+     * @return durations from one second to one day in Spring Boot's format; empty for 1s, 5s, 30s, 2m, 10m, 30m and 1h
+     */
+    String[] backoff() default {};
+
+    /**
+     * The version of what the listener writes. Raise it when a fix changes the listener's results. Each event remembers
+     * the version that has handled it, so that an operator can resend exactly the events of the faulty code.
+     *
+     * <p>A higher version runs no event again by itself. The manual's page "Change a listener" has the steps.
+     *
+     * @return a number from 1 to 999999999
+     * @see Receipt#resultVersion
+     */
+    String resultVersion() default "1";
 }

@@ -15,6 +15,8 @@ import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -57,6 +59,7 @@ class ConsumerPageBrowserTests {
         contracts.write("3", CONTRACT.formatted("reports", "invoice.paid"));
         contracts.write("4", CONTRACT.formatted("audit", "invoice.paid"));
         contracts.write("5", CONTRACT.formatted("reminders", "invoice.due") + "deliver-to: files");
+        contracts.write("6", CONTRACT.formatted("letters", "invoice.reminded") + "deliver-to: files");
         running = RunningReceiver.start(
                 PostgresServer.newDatabase(),
                 "--event-receipts.contracts=" + contracts.path(),
@@ -138,6 +141,55 @@ class ConsumerPageBrowserTests {
         await().ignoreExceptions().until(() -> texts("h1 + form button").contains("Resume"));
         assertThat(texts("#backlog").get(0)).contains("reminders is paused", "a wrong template");
         screenshot("paused");
+    }
+
+    @Test
+    void replayLeadsToProcessAgainWhichCountsAndResendsAPeriodInTheReadersTimeZone() throws IOException {
+        send("reminded", "invoice.reminded", 1, "\"amount\":1");
+        await().until(() -> running.client()
+                        .get("/messages?resultVersion=1&id=reminded")
+                        .items()
+                        .size()
+                == 1);
+        ZoneId zone = ZoneId.of("Asia/Tokyo");
+        browser.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", zone.getId()));
+        try {
+            open("/replay?consumer=letters");
+            assertThat(texts("#count").get(0)).contains("skips the events that were delivered");
+            browser.findElement(By.linkText("Process again")).click();
+            Browsers.awaitText(browser, "main", "The active version is 1.");
+            screenshot("process-again");
+            LocalDateTime now = LocalDateTime.now(zone).withNano(0);
+            browser.executeScript(
+                    "const form = document.querySelector('#process-again ~ form');"
+                            + " form.from.value = arguments[0]; form.to.value = arguments[1]",
+                    now.minusHours(1).toString(),
+                    now.plusHours(1).toString());
+            browser.findElement(By.cssSelector("#process-again ~ form button")).click();
+            Browsers.awaitText(
+                    browser, "main", "Resend 1 event?", "delivered with result version 1", "otherwise run first");
+            screenshot("count-of-resend");
+            browser.findElement(By.name("reason")).sendKeys("a wrong address", Keys.ENTER);
+
+            Browsers.awaitText(browser, "main", "Your decision was applied to 1 event.");
+        } finally {
+            browser.executeCdpCommand("Emulation.setTimezoneOverride", Map.of("timezoneId", ""));
+        }
+        await().until(() -> running.client()
+                        .get("/messages?resultVersion=1&id=reminded")
+                        .body()
+                        .at("/items/0/history")
+                        .size()
+                == 2);
+    }
+
+    @Test
+    void processAgainWithoutAnEndSaysWhatToEnter() {
+        open("/consumer?id=letters&processAgain=true");
+
+        browser.findElement(By.cssSelector("#process-again ~ form button")).click();
+
+        Browsers.awaitText(browser, "main", "A resend needs an end");
     }
 
     @Test

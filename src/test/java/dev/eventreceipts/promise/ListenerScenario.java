@@ -85,8 +85,9 @@ final class ListenerScenario implements AutoCloseable {
         void add(String listener, CloudEvent event) {
             // Separate statements, because Citus would evaluate these functions on different nodes.
             Long transaction = jdbc.queryForObject("select txid_current()", Long.class);
-            String insert = "insert into effect values (?, ?, ?, ?)";
-            jdbc.update(insert, listener, event.getExtension("tenant"), event.getId(), transaction);
+            String insert = "insert into effect values (?, ?, ?, ?, ?)";
+            boolean isFirstRelease = this instanceof FirstRelease;
+            jdbc.update(insert, listener, event.getExtension("tenant"), event.getId(), transaction, isFirstRelease);
             long call = Objects.requireNonNull(jdbc.queryForObject("select nextval('calls')", Long.class));
             if (call % 23 == 0) {
                 throw call % 2 == 0 ? new RateLimitedException(Duration.ZERO) : new RetryLaterException(Duration.ZERO);
@@ -159,7 +160,8 @@ final class ListenerScenario implements AutoCloseable {
                 type = {PAID, VOIDED},
                 versions = "*",
                 key = "subject",
-                batchSize = BATCH_SIZE)
+                batchSize = BATCH_SIZE,
+                resultVersion = "2")
         void book(List<CloudEvent> events) {
             events.forEach(event -> add("book", event));
         }
@@ -191,7 +193,8 @@ final class ListenerScenario implements AutoCloseable {
     private final Set<Event> erased = new HashSet<>();
     private final Set<Effect> expected = new HashSet<>();
 
-    private final List<Runnable> operations = List.of(this::forge, this::forge, this::replay, this::erase, this::pause);
+    private final List<Runnable> operations =
+            List.of(this::forge, this::forge, this::replay, this::erase, this::pause, this::processAgain);
     private final List<RunningReceiver> instances = new ArrayList<>();
     private final String database;
     private final JdbcTemplate jdbc;
@@ -203,7 +206,7 @@ final class ListenerScenario implements AutoCloseable {
         this.jdbc = new JdbcTemplate(new DriverManagerDataSource(database, "postgres", "postgres"));
         this.random = random;
         jdbc.execute("""
-                create table effect (listener text, tenant text, event text, transaction_id bigint);
+                create table effect (listener text, tenant text, event text, transaction_id bigint, is_first_release boolean);
                 create sequence calls;
                 create sequence failed_batches""");
         instances.add(start(FirstRelease.class, arguments -> {}));
@@ -318,6 +321,26 @@ final class ListenerScenario implements AutoCloseable {
 
         assertThat(jdbc.queryForObject(effects, Long.class, listener)).isEqualTo(before);
         operator().postJson("/consumers/" + listener + "/resume", "");
+    }
+
+    /**
+     * Deletes what the first release has booked, and resends its events. That must restore each effect once, or be
+     * rejected while that release is active.
+     */
+    private void processAgain() {
+        finishMessages();
+        boolean isFixDeployed = listeners.containsKey("refund");
+        if (isFixDeployed) {
+            String delete =
+                    "delete from effect where listener = 'book' and is_first_release and tenant = ? and event = ?";
+            stored.forEach(event -> jdbc.update(delete, event.tenant, event.id()));
+        }
+
+        Response response = operator()
+                .postJson(
+                        "/messages/resend?consumer=book&resultVersion=1", "{\"reason\":\"bug\",\"processAgain\":true}");
+
+        assertThat(response.status()).as(response.text()).isEqualTo(isFixDeployed ? 200 : 409);
     }
 
     /** A tenant signs an event for the other tenant's address. */

@@ -28,13 +28,19 @@ public class ContractRegistry {
     private final LocalContractRegistry own;
     private final FileContractSource files;
     private final RevisionCoordinator shared;
+    private final RevisionWriter changes;
     private final InstanceTable instances;
 
     ContractRegistry(
-            LocalContractRegistry own, FileContractSource files, RevisionCoordinator shared, InstanceTable instances) {
+            LocalContractRegistry own,
+            FileContractSource files,
+            RevisionCoordinator shared,
+            RevisionWriter changes,
+            InstanceTable instances) {
         this.own = own;
         this.files = files;
         this.shared = shared;
+        this.changes = changes;
         this.instances = instances;
     }
 
@@ -143,10 +149,20 @@ public class ContractRegistry {
      * example that of a newer release.
      */
     public boolean hasOtherListener(String consumer) {
-        Declaration declared = own.declarations().get(consumer);
-        return declared != null
-                && declared.isListener()
-                && findListener(consumer).filter(declared::equals).isEmpty();
+        return findOwnListener(consumer)
+                .filter(declared ->
+                        findListener(consumer).filter(declared::equals).isEmpty())
+                .isPresent();
+    }
+
+    /** The listener with this id whose code this instance has, whether its contract is the active one or not. */
+    public Optional<Declaration> findOwnListener(String id) {
+        return Optional.ofNullable(own.declarations().get(id)).filter(Declaration::isListener);
+    }
+
+    /** When the consumer ends or has ended; empty if a running instance declares it, or if it has never existed. */
+    public Optional<Removal> findRemoval(String consumer) {
+        return history(consumer).last().flatMap(changes::findRemoval);
     }
 
     /** The text of a contract as its author wrote it. If the contract is no longer active, its text is generated. */

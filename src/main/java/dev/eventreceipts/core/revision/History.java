@@ -12,7 +12,11 @@ public record History(String consumer, List<Revision> revisions) {
 
     /** The version of the contract that applies now; empty if the consumer has ended or has never existed. */
     public Optional<Revision> active() {
-        return revisions.stream().reduce((earlier, later) -> later).filter(last -> !last.isEnd());
+        return last().filter(last -> !last.isEnd());
+    }
+
+    Optional<Revision> last() {
+        return revisions.stream().reduce((earlier, later) -> later);
     }
 
     /**

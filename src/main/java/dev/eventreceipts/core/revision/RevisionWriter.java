@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
@@ -64,6 +65,14 @@ class RevisionWriter {
                     .ifPresent(change -> due.add(() -> write(history, change, histories.isEmpty())));
         }
         return due;
+    }
+
+    /** Tells from a consumer's last revision when it ends; empty while a running instance declares it. */
+    Optional<Removal> findRemoval(Revision last) {
+        return last.isEnd()
+                ? Optional.of(new Removal(last.at(), true))
+                : Optional.ofNullable(last.undeclaredSince())
+                        .map(since -> new Removal(since.plus(keepUndeclared), false));
     }
 
     private static boolean changesSubscription(History history, Activate next) {

@@ -1,6 +1,7 @@
 package dev.eventreceipts.operations.message;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.eventreceipts.core.revision.Removal;
 import dev.eventreceipts.outbound.outbox.Cause;
 import dev.eventreceipts.outbound.outbox.MessageView;
 import dev.eventreceipts.outbound.outbox.OutcomeCounts;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     unavailable. False if no message is on its way, for example because another instance has delivered the backlog
  * @param superseded how many messages were superseded in the last hour
  * @param missingTarget absent if the messages can be sent
+ * @param removal null while a running instance declares the consumer
  */
 @Schema(name = "ConsumerBacklog")
 public record Backlog(
@@ -37,7 +39,8 @@ public record Backlog(
         boolean circuitBreakerOpen,
         CappedCount superseded,
         @Nullable MissingTarget missingTarget,
-        boolean paused) {
+        boolean paused,
+        @JsonIgnore @Nullable Removal removal) {
 
     /**
      * A group of messages that have failed for the same reason, with one of them as an example.

@@ -1,6 +1,8 @@
 package dev.eventreceipts.operations.message;
 
+import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.ledger.EventOutcome;
+import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.outbox.Decision;
 import dev.eventreceipts.outbound.outbox.DecisionStore;
 import dev.eventreceipts.outbound.outbox.MessageRepository;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -42,7 +45,10 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
     /** What an operator must know before a {@link Decision#RESEND}. */
     public static final String RESEND_WARNING = """
             These events count as delivered. The consumer will process them once more. A URL gets a new \
-            Idempotency-Key, and a listener or handler makes its changes again. The events' own ids stay the same.""";
+            Idempotency-Key, and a listener or handler makes its changes again. The events' own ids stay the same. \
+            If the order matters, pause the consumer until the resend has ended, because newer events of a key \
+            otherwise run first. Newer events that are delivered and not selected are not repeated, so their key may \
+            end on an older one. With the order LATEST, an event whose key has a newer delivered one becomes superseded.""";
 
     /**
      * What an operator must know before retrying an event that {@linkplain OutboxMessage#mayHaveArrived may have
@@ -59,6 +65,9 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
 
     private static final int MAX_PAGES_OF_PREVIEW = 5;
 
+    /** The most characters of a selection in the audit log, whose index cannot hold long values. */
+    private static final int MAX_AUDITED_QUERY = 2_000;
+
     private final Database database;
     private final DecisionStore store;
     private final AuditLog audit;
@@ -67,6 +76,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
     private final MessageRepository stored;
     private final JobService jobs;
     private final WorkerManager workers;
+    private final ContractRegistry contracts;
 
     /**
      * A decision about messages as an operator has seen them. A message that has changed since then needs a decision of
@@ -117,11 +127,20 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
                     .collect(Collectors.groupingBy(Preview::describe, TreeMap::new, Collectors.counting()));
         }
 
+        /** The messages that cannot be sent, because retention or an erasure has removed their data. */
+        public List<OutboxMessage> withoutData() {
+            return messages.stream()
+                    .filter(message -> message.receipt().lacksData())
+                    .toList();
+        }
+
         private static String describe(OutboxMessage message) {
+            boolean showsVersion = message.outcome() == EventOutcome.DELIVERED && message.resultVersion() != null;
+            String version = showsVersion ? " with result version " + message.resultVersion() : "";
             String result = message.receipt().lacksData()
                     ? "cannot be sent, because the data has been removed"
                     : message.result();
-            return message.consumer() + ", " + message.outcome() + (result == null ? "" : ": " + result);
+            return message.consumer() + ", " + message.outcome() + version + (result == null ? "" : ": " + result);
         }
     }
 
@@ -136,7 +155,8 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
             MessageSearch search,
             MessageRepository stored,
             JobService jobs,
-            WorkerManager workers) {
+            WorkerManager workers,
+            ContractRegistry contracts) {
         this.database = database;
         this.store = store;
         this.audit = audit;
@@ -145,21 +165,52 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
         this.stored = stored;
         this.jobs = jobs;
         this.workers = workers;
+        this.contracts = contracts;
     }
 
     /**
      * Like {@link #decide}, for all messages that match. It changes up to 1,000 now, and the rest in the background.
      *
      * @return the job, which tells how many were changed and whether that was all
+     * @throws ProblemException with 400 if the selection of a resend has no end, and with 409 if it names the active
+     *     result version
      */
     public Job decideAll(MessageFilter filter, Command command) {
+        checkSelection(filter, command.decision);
         command.requireReason(
                 command.outcomes.contains(EventOutcome.UNCERTAIN) || command.outcomes.contains(EventOutcome.DISMISSED));
         return jobs.startNow(new JobRequest<>(this, new Selection(filter, command), command.operator, command.reason));
     }
 
-    /** What {@link #decideAll} would cover, up to 1,000 messages. */
+    /** Whether a resend of the consumer's messages is still running in the background. */
+    public boolean isResending(String consumer) {
+        return jobs.findRunning(this).stream()
+                .map(job -> job.selection(this))
+                .anyMatch(each -> each.command.decision == Decision.RESEND && consumer.equals(each.filter.consumer()));
+    }
+
+    /** Rejects a resend that would also repeat correct results, or that would run the faulty code again. */
+    private void checkSelection(MessageFilter filter, Decision decision) {
+        ProblemType.INVALID_PARAMETER.throwIf(
+                decision == Decision.RESEND && !filter.hasEnd(),
+                "A resend needs an end, or it would also repeat the events that the corrected code has handled. Add"
+                        + " the result version of the faulty code (resultVersion), the end of the period (to), or"
+                        + " one event (id).");
+        Integer activeVersion = Optional.ofNullable(filter.consumer())
+                .flatMap(contracts.freshIfAvailable()::find)
+                .map(ConsumerContract::resultVersion)
+                .orElse(0);
+        ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
+                activeVersion.equals(filter.resultVersion()),
+                ("The result version %s is still active, so the faulty code would run again. First deploy the fix with"
+                                + " a higher resultVersion, or result-version in a contract file. If the fix is"
+                                + " already running with this version, or the fault was elsewhere, select a period with its end (from and to) instead of the version.")
+                        .formatted(activeVersion));
+    }
+
+    /** What {@link #decideAll} would cover, up to 1,000 messages. It rejects the same selections. */
     public Preview preview(MessageFilter filter, Command command) {
+        checkSelection(filter, command.decision);
         Page<OutboxMessage> page = findPage(filter, command, Paging.first(Paging.MAX_LIMIT));
         List<OutboxMessage> found = new ArrayList<>(page.items());
         for (int pages = 1; pages < MAX_PAGES_OF_PREVIEW && page.next() != null; pages++) {
@@ -195,8 +246,10 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
         Page<OutboxMessage> page = findPage(selection.filter, selection.command, paging);
         return Step.fromPage(page, OutboxMessage::id, messages -> {
             List<UUID> ids = messages.stream().map(OutboxMessage::id).toList();
-            List<String> results = new ArrayList<>(Collections.nCopies(decide(ids, selection.command), CHANGED));
-            if (selection.command.decision == Decision.RESEND) {
+            boolean isResend = selection.command.decision == Decision.RESEND;
+            int changed = decide(ids, selection.command, isResend ? selection.filter : null);
+            List<String> results = new ArrayList<>(Collections.nCopies(changed, CHANGED));
+            if (isResend) {
                 messages.stream()
                         .filter(message -> message.receipt().lacksData())
                         .forEach(message -> results.add(WITHOUT_DATA));
@@ -214,6 +267,11 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
      * @throws ProblemException with 400 if the decision needs a reason, and has none
      */
     public int decide(List<UUID> messages, Command command) {
+        return decide(messages, command, null);
+    }
+
+    /** @param filter for the audit entry; null to name only the message, or the consumer of several */
+    private int decide(List<UUID> messages, Command command, @Nullable MessageFilter filter) {
         return database.inWriteTransaction(() -> {
             List<UUID> locked = store.lock(messages, command.decision, command.states(), command.seenAt);
             if (!StringUtils.hasText(command.reason)) {
@@ -227,11 +285,12 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
             List<String> paths = changed.stream().map(id -> "/messages/" + id).toList();
             String action = command.decision.verb() + "-message";
             String state = command.decision.state().toOutcome(false).toString();
-            if (paths.size() == 1) {
+            if (paths.size() == 1 && filter == null) {
                 audit.add(command.operator, action, paths.get(0), command.reason, state);
-            } else if (paths.size() > 1) {
+            } else if (!paths.isEmpty()) {
+                String list = filter == null ? toListPath(consumers) : toListPath(filter);
                 String outcome = paths.size() + " " + state;
-                audited.add(audit.add(command.operator, action, toListPath(consumers), command.reason, outcome), paths);
+                audited.add(audit.add(command.operator, action, list, command.reason, outcome), paths);
             }
             return changed.size();
         });
@@ -248,6 +307,14 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
                 consumers.forEach(workers::probe);
             }
         });
+    }
+
+    private static String toListPath(MessageFilter filter) {
+        String query = filter.toQuery();
+        return "/messages?"
+                + (query.length() > MAX_AUDITED_QUERY
+                        ? query.substring(0, query.lastIndexOf('&', MAX_AUDITED_QUERY))
+                        : query);
     }
 
     /** The path of a list that includes the messages of these consumers. */

@@ -108,7 +108,7 @@ class MessageController {
     }
 
     @GetMapping("/messages")
-    @Operation(summary = "Messages to targets, the latest change first")
+    @Operation(summary = "Messages to targets, the latest change first; by default, the unfinished ones")
     Page<MessageView> listMessages(MessageFilter filter, Paging paging) {
         return search.find(filter, paging, "receipt.event").map(OutboxMessage::view);
     }
@@ -174,7 +174,10 @@ class MessageController {
         return decideAll(Decision.RETRY, filter, request);
     }
 
-    /** Sends all delivered messages that match again; requires a consumer. */
+    /**
+     * Sends all delivered messages that match again; requires a consumer, and either {@code to}, {@code id} or a
+     * {@code resultVersion} that is no longer active.
+     */
     @BulkResponses
     @PostMapping("/messages/resend")
     ResponseEntity<Changed> resendMessages(

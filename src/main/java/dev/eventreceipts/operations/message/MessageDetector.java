@@ -223,7 +223,7 @@ class MessageDetector implements IncidentDetector {
         CappedCount waiting = counts.count(pause.consumer(), MessageState.ON_THE_WAY);
         String ended = pauses.hasConsumerEnded(pause)
                 ? " The consumer has ended, because no running instance declares it, so it misses new events."
-                        + " When it is deployed again, replay them before you resume it."
+                        + " If you deploy it again, replay them before you resume it."
                 : "";
         return new Finding(
                 IncidentKind.CONSUMER_PAUSED,
@@ -243,7 +243,7 @@ class MessageDetector implements IncidentDetector {
         return new Finding(
                 IncidentKind.TARGET_UNREACHABLE,
                 missing.consumer(),
-                "missing",
+                MissingTarget.INCIDENT_CAUSE,
                 "Events of %s cannot be delivered".formatted(missing.consumer()),
                 "The cause: %s. %s.".formatted(missing.cause(), missing.fix()),
                 counts.count(missing.consumer(), MessageState.UNFINISHED).value(),

@@ -6,11 +6,17 @@ import dev.eventreceipts.outbound.outbox.OutcomeCounts;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.media.Schema;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.web.util.UriUtils;
 
 /**
  * Selects messages by the parameters of a request.
@@ -18,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param outcome {@code pending}, {@code retrying}, {@code failed}, {@code uncertain}, {@code delivered},
  *     {@code dismissed} or {@code superseded}
  * @param result how the last attempt of an unfinished message failed, such as {@code status 500}
+ * @param resultVersion of the listener or contract that has handled the event; implies the outcome {@code delivered}
  * @param source the event's source
  * @param id the event's id
  * @param type the event's type, or a prefix such as {@code invoice.*}; write {@code \*} for a type that itself ends in
@@ -32,6 +39,7 @@ public record MessageFilter(
         String outcome,
 
         @Nullable String result,
+        @Nullable Integer resultVersion,
         @Nullable String consumer,
         @Nullable String source,
         @Nullable String id,
@@ -39,31 +47,79 @@ public record MessageFilter(
         @Nullable Instant from,
         @Nullable Instant to) {
 
+    /** Selects a consumer's messages by their outcome and their last result. */
+    public static MessageFilter ofConsumer(String consumer, @Nullable String outcome, @Nullable String result) {
+        return new MessageFilter(outcome, result, null, consumer, null, null, null, null, null);
+    }
+
     /** This filter without the messages that have changed after a time. */
     MessageFilter until(Instant time) {
         Instant end = time.plus(1, ChronoUnit.MICROS);
         return to != null && to.isBefore(end)
                 ? this
-                : new MessageFilter(outcome, result, consumer, source, id, type, from, end);
+                : new MessageFilter(outcome, result, resultVersion, consumer, source, id, type, from, end);
     }
 
-    /** The outcomes to list: the one that the filter names, or else all that are unfinished. */
+    /** Whether the selection stops growing: it has a last time, one event, or the version of a former release. */
+    boolean hasEnd() {
+        return to != null || id != null || resultVersion != null;
+    }
+
+    /** The filter as a query string, in which the consumer comes first. */
+    String toQuery() {
+        Map<String, @Nullable Object> values = new LinkedHashMap<>();
+        values.put("consumer", consumer);
+        values.put("resultVersion", resultVersion);
+        values.put("from", from);
+        values.put("to", to);
+        values.put("outcome", outcome);
+        values.put("result", result);
+        values.put("type", type);
+        values.put("id", id);
+        values.put("source", source);
+        values.values().removeIf(Objects::isNull);
+        return values.entrySet().stream()
+                .map(each -> each.getKey() + "=" + encode(String.valueOf(each.getValue())))
+                .collect(Collectors.joining("&"));
+    }
+
+    /** Leaves colons as they are, so that times stay readable. */
+    private static String encode(String value) {
+        return UriUtils.encode(value, StandardCharsets.UTF_8).replace("%3A", ":");
+    }
+
+    /**
+     * The outcomes to list: the one that the filter names or implies, or else all that are unfinished.
+     *
+     * @throws ProblemException with 400 if the outcome or the result version is invalid
+     */
     public List<EventOutcome> outcomes() {
-        return outcome == null ? OutcomeCounts.UNFINISHED : List.of(parseOutcome(outcome));
+        if (resultVersion == null) {
+            return outcome == null ? OutcomeCounts.UNFINISHED : List.of(parseOutcome(outcome));
+        }
+        ProblemType.INVALID_PARAMETER.throwIf(resultVersion < 1, "resultVersion must be a number from 1.");
+        ProblemType.INVALID_PARAMETER.throwIf(
+                outcome != null && parseOutcome(outcome) != EventOutcome.DELIVERED,
+                "resultVersion selects only delivered events. Remove resultVersion or outcome.");
+        return List.of(EventOutcome.DELIVERED);
     }
 
     /**
      * The outcomes that a decision covers. If the filter names none, a retry covers the retrying and the failed events,
      * but never the uncertain ones.
      *
-     * @throws ProblemException with 400 if the decision needs an outcome, and with 409 if it does not apply to the
-     *     filter's
+     * @throws ProblemException with 400 if the decision needs an outcome or allows no result version, and with 409 if
+     *     it does not apply to the filter's outcome
      */
     public List<EventOutcome> outcomesFor(Decision decision) {
-        if (outcome != null) {
-            EventOutcome named = parseOutcome(outcome);
-            decision.requireAppliesTo(named);
-            return List.of(named);
+        ProblemType.INVALID_PARAMETER.throwIf(
+                resultVersion != null && decision != Decision.RESEND,
+                "You cannot %s by resultVersion, which selects delivered events. Remove it, or use resend."
+                        .formatted(decision.verb()));
+        if (outcome != null || resultVersion != null) {
+            List<EventOutcome> named = outcomes();
+            named.forEach(decision::requireAppliesTo);
+            return named;
         }
         return switch (decision) {
             case RETRY -> List.of(EventOutcome.RETRYING, EventOutcome.FAILED);

@@ -65,6 +65,7 @@ public class MessageSearch {
                 hasResult(filter.result()),
                 (message, query, criteria) -> message.get("state").in(states),
                 Conditions.equal("consumer", filter.consumer()),
+                Conditions.equal("resultVersion", filter.resultVersion()),
                 TextFilter.parse(filter.type()).toCondition("receipt.event.type"),
                 Conditions.equal("receipt.event.source", filter.source()),
                 Conditions.equal("receipt.event.eventId", filter.id()));

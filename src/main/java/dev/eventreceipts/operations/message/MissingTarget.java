@@ -10,6 +10,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record MissingTarget(String consumer, @Nullable String target) {
 
+    /** The cause of the incident about a missing target. It is stored. */
+    public static final String INCIDENT_CAUSE = "missing";
+
+    /** Dismissing all events would lose those that the new id has never received. */
+    private static final String AFTER_CHANGE_OF_ID =
+            ". If you have changed the listener's id, change it back by rolling back that deployment. Before that, pause"
+                    + " the new id, and dismiss only the events whose page shows that the new id has handled them";
+
     String cause() {
         if (target == null) {
             return "the consumer %s has no target".formatted(consumer);
@@ -19,9 +27,8 @@ public record MissingTarget(String consumer, @Nullable String target) {
 
     /** How to fix it, as a sentence without its full stop. */
     public String fix() {
-        return describeHowToRestore()
-                + ". But if another consumer has handled these events, for example after a change of id,"
-                + " dismiss them instead, so that they are not handled twice";
+        boolean mayBeListener = target == null || target.equals(consumer);
+        return describeHowToRestore() + (mayBeListener ? AFTER_CHANGE_OF_ID : "");
     }
 
     /**

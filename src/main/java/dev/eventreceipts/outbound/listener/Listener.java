@@ -107,12 +107,14 @@ final class Listener implements Handler {
         Optional<Ordering> order = Optional.ofNullable(method.contract().order());
         Map<String, Object> attributes = new LinkedHashMap<>();
         attributes.put("from", Set.copyOf(method.contract().from()));
+        attributes.put("resultVersion", method.contract().resultVersion());
         attributes.put("key", order.map(Ordering::key));
         attributes.put("order", order.map(Ordering::mode));
         attributes.put("orderBy", order.map(Ordering::by));
         attributes.put("timeout", method.limits().timeout());
         attributes.put("batchSize", Optional.ofNullable(method.limits().batchSize()));
         attributes.put("maxAttempts", method.limits().maxAttempts());
+        attributes.put("backoff", method.limits().backoff());
         attributes.put("concurrency", Optional.ofNullable(method.limits().concurrency()));
         attributes.put("noRetryFor", method.limits().noRetryFor());
         return attributes;

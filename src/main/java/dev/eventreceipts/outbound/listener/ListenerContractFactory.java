@@ -74,10 +74,17 @@ final class ListenerContractFactory {
         return new ConsumerContract(
                 annotation.id(),
                 List.of(annotation.from()),
-                1,
+                parseResultVersion(annotation.resultVersion()),
                 findOrdering(annotation),
                 annotation.id(),
                 List.of(part));
+    }
+
+    private static int parseResultVersion(String text) {
+        Assert.isTrue(
+                text.strip().matches("[1-9]\\d{0,8}"),
+                () -> "resultVersion = \"%s\" must be a number from 1 to 999999999".formatted(text));
+        return Integer.parseInt(text.strip());
     }
 
     private static List<AcceptedVersion> addDataschema(WebhookListener annotation, List<AcceptedVersion> versions) {

@@ -1,11 +1,13 @@
 package dev.eventreceipts.outbound.listener;
 
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.outbound.outbox.Backoff;
 import dev.eventreceipts.outbound.sender.Handler.Limits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.util.Assert;
@@ -13,8 +15,9 @@ import org.springframework.util.Assert;
 /** Reads the attributes of a listener's annotation that say how it is called, as opposed to what it accepts. */
 final class ListenerLimitsReader {
 
-    private static final Duration MIN_TIMEOUT = Duration.ofMillis(100);
-    private static final Duration MAX_TIMEOUT = Duration.ofDays(1);
+    private static final String MIN_TIMEOUT = "100ms";
+    private static final String MIN_BACKOFF = "1s";
+    private static final Duration MAX_DURATION = Duration.ofDays(1);
     private static final int MAX_CONCURRENCY = 1_000;
     private static final int MAX_BATCH_SIZE = 200;
     private static final int MAX_ATTEMPTS = 1_000_000;
@@ -32,20 +35,29 @@ final class ListenerLimitsReader {
             concurrency = 1; // Concurrent batches can deadlock.
         }
         return new Limits(
-                parseTimeout(annotation.timeout()),
+                parseDuration("timeout", annotation.timeout(), MIN_TIMEOUT),
                 concurrency,
                 batchSize,
                 Objects.requireNonNullElse(
                         parseCount("maxAttempts", annotation.maxAttempts(), MAX_ATTEMPTS), Integer.MAX_VALUE),
+                parseBackoff(annotation.backoff()),
                 Set.copyOf(List.of(annotation.noRetryFor())));
     }
 
-    private static Duration parseTimeout(String text) {
-        String rule = "timeout = \"%s\" must be a duration from 100ms to 1d, such as 30s or 2m".formatted(text);
+    private static Backoff parseBackoff(String[] texts) {
+        List<Duration> delays = Stream.of(texts)
+                .map(text -> parseDuration("backoff", text, MIN_BACKOFF))
+                .toList();
+        return delays.isEmpty() ? Backoff.DEFAULT : new Backoff(delays);
+    }
+
+    private static Duration parseDuration(String attribute, String text, String min) {
+        String rule = "%s = \"%s\" must be a duration from %s to 1d, such as 30s or 2m".formatted(attribute, text, min);
         try {
-            Duration timeout = DurationStyle.detectAndParse(text.strip());
-            Assert.isTrue(timeout.compareTo(MIN_TIMEOUT) >= 0 && timeout.compareTo(MAX_TIMEOUT) <= 0, rule);
-            return timeout;
+            Duration duration = DurationStyle.detectAndParse(text.strip());
+            boolean isTooShort = duration.compareTo(DurationStyle.detectAndParse(min)) < 0;
+            Assert.isTrue(!isTooShort && duration.compareTo(MAX_DURATION) <= 0, rule);
+            return duration;
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(rule, e);
         }

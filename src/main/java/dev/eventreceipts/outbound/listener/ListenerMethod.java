@@ -258,7 +258,7 @@ final class ListenerMethod {
         ValidEvent event = accepted.event();
         Verdict.Accepted verdict = accepted.verdict();
         if (type == Receipt.class) {
-            return withProjection(accepted.receipt(), JsonValues.parse(verdict.projection()));
+            return withOwnResult(accepted.receipt(), verdict);
         }
         if (type == CloudEvent.class) {
             return CloudEventWriter.toSdkEvent(event);
@@ -275,7 +275,8 @@ final class ListenerMethod {
         return Objects.requireNonNull(verdict.value());
     }
 
-    private static Receipt withProjection(Receipt stored, JsonNode projection) {
+    /** Replaces the stored projection and result version with those of the running code. */
+    private static Receipt withOwnResult(Receipt stored, Verdict.Accepted verdict) {
         return new ImmutableReceipt(
                 stored.id(),
                 stored.consumer(),
@@ -286,8 +287,8 @@ final class ListenerMethod {
                 stored.producer(),
                 stored.schemaVersion(),
                 stored.schemaVersionName(),
-                stored.resultVersion(),
-                projection,
+                verdict.resultVersion(),
+                JsonValues.parse(verdict.projection()),
                 stored.recordedAt(),
                 stored.overtaken(),
                 stored.attempt());

@@ -1,10 +1,10 @@
 package dev.eventreceipts.outbound.outbox;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +28,7 @@ public record AttemptResult(
         @Nullable Integer status,
         String answer,
         Duration retryAfter,
+        Backoff backoff,
         boolean isAbandoned,
         @Nullable ResultCode code) {
 
@@ -42,9 +43,6 @@ public record AttemptResult(
      * Their retries are therefore limited to {@link #MAX_ATTEMPTS}.
      */
     private static final Set<Integer> POSSIBLY_FINAL_STATUSES = Set.of(400, 401, 403, 404);
-
-    /** The backoff: seconds until the next attempt, for each step. The last value repeats. */
-    private static final List<Integer> DELAY_SECONDS = List.of(1, 5, 30, 120, 600, 1800, 3600);
 
     /** The result of an attempt whose instance was killed or cut off, and that may therefore have had its effect. */
     public static final AttemptResult LOST =
@@ -70,7 +68,7 @@ public record AttemptResult(
 
     /** Creates a result that has no HTTP status, response body or exception text. */
     public static AttemptResult of(String summary, Outcome outcome, Availability availability) {
-        return new AttemptResult(outcome, availability, summary, null, "", Duration.ZERO, false, null);
+        return new AttemptResult(outcome, availability, summary, null, "", Duration.ZERO, Backoff.DEFAULT, false, null);
     }
 
     public static AttemptResult confirmed(String summary) {
@@ -100,7 +98,15 @@ public record AttemptResult(
     /** @param delay zero to leave the delay to the backoff */
     public static AttemptResult postponed(String summary, Duration delay, Availability availability) {
         return new AttemptResult(
-                Outcome.NOT_PROCESSED, availability, summary, null, "", delay, false, ResultCode.POSTPONED);
+                Outcome.NOT_PROCESSED,
+                availability,
+                summary,
+                null,
+                "",
+                delay,
+                Backoff.DEFAULT,
+                false,
+                ResultCode.POSTPONED);
     }
 
     public boolean isPostponed() {
@@ -142,26 +148,32 @@ public record AttemptResult(
                 status,
                 Failures.limitAnswer(fullAnswer),
                 retryAfter,
+                backoff,
                 isAbandoned,
                 code);
     }
 
     public AttemptResult asAbandoned() {
-        return new AttemptResult(outcome, availability, summary, status, answer, retryAfter, true, code);
+        return new AttemptResult(outcome, availability, summary, status, answer, retryAfter, backoff, true, code);
     }
 
     public AttemptResult withCode(ResultCode other) {
-        return new AttemptResult(outcome, availability, summary, status, answer, retryAfter, isAbandoned, other);
+        return new AttemptResult(
+                outcome, availability, summary, status, answer, retryAfter, backoff, isAbandoned, other);
     }
 
     public AttemptResult withOutcome(Outcome other) {
-        return new AttemptResult(other, availability, summary, status, answer, retryAfter, isAbandoned, code);
+        return new AttemptResult(other, availability, summary, status, answer, retryAfter, backoff, isAbandoned, code);
+    }
+
+    public AttemptResult withBackoff(Backoff other) {
+        return new AttemptResult(outcome, availability, summary, status, answer, retryAfter, other, isAbandoned, code);
     }
 
     /** Returns a copy that reports the target as available, for a failure that says nothing about other messages. */
     public AttemptResult withTargetAvailable() {
         return new AttemptResult(
-                outcome, Availability.AVAILABLE, summary, status, answer, retryAfter, isAbandoned, code);
+                outcome, Availability.AVAILABLE, summary, status, answer, retryAfter, backoff, isAbandoned, code);
     }
 
     /** Takes the root cause's message as the answer. The messages of outer exceptions mostly repeat class names. */
@@ -186,16 +198,14 @@ public record AttemptResult(
     }
 
     /**
-     * How long the message waits if it is pending. Jitter spreads the retries of messages that failed together.
-     * {@code Retry-After} can only make the delay longer, so that a short downtime does not use up all attempts. A
-     * target that postpones a message uses up no attempts, so it may choose the exact delay.
+     * How long the message waits if it is pending. {@code Retry-After} can only make the delay longer, so that a short
+     * downtime does not use up all attempts. A target that postpones a message uses up no attempts, so it may choose
+     * the exact delay.
      */
     public Duration delay(int step) {
         if (isPostponed() && !retryAfter.isZero()) {
             return retryAfter;
         }
-        int seconds = DELAY_SECONDS.get(Math.min(step, DELAY_SECONDS.size()) - 1);
-        long millis = (long) (1000 * seconds * ThreadLocalRandom.current().nextDouble(0.8, 1.2));
-        return Duration.ofMillis(Math.max(millis, retryAfter.toMillis()));
+        return Collections.max(List.of(backoff.delay(step), retryAfter));
     }
 }

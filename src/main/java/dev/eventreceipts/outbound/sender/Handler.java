@@ -3,6 +3,7 @@ package dev.eventreceipts.outbound.sender;
 import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.outbound.outbox.Backoff;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
@@ -43,6 +44,7 @@ public interface Handler {
             @Nullable Integer concurrency,
             @Nullable Integer batchSize,
             int maxAttempts,
+            Backoff backoff,
             Set<Class<? extends Throwable>> noRetryFor) {}
 
     /** @param beanClass the class of the bean behind its proxies */

@@ -5,6 +5,7 @@ import dev.eventreceipts.RateLimitedException;
 import dev.eventreceipts.RetryLaterException;
 import dev.eventreceipts.outbound.outbox.AttemptResult;
 import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
+import dev.eventreceipts.outbound.outbox.Backoff;
 import dev.eventreceipts.outbound.outbox.Failures;
 import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.outbox.ResultCode;
@@ -37,6 +38,7 @@ final class HandlerFailureClassifier {
     private final TargetSettings target;
     private final HandlerMode mode;
     private final int maxAttempts;
+    private final Backoff backoff;
     private final Set<Class<? extends Throwable>> noRetryFor;
     private final ExceptionFormatter exceptions;
 
@@ -45,6 +47,7 @@ final class HandlerFailureClassifier {
         this.target = target;
         this.mode = mode;
         this.maxAttempts = limits == null ? Integer.MAX_VALUE : limits.maxAttempts();
+        this.backoff = limits == null ? Backoff.DEFAULT : limits.backoff();
         this.noRetryFor = limits == null ? Set.of() : limits.noRetryFor();
         this.exceptions = new ExceptionFormatter(handler.methods());
     }
@@ -75,7 +78,7 @@ final class HandlerFailureClassifier {
         }
         boolean lackedConnection =
                 mode == HandlerMode.EXACTLY_ONCE && thrown instanceof CannotCreateTransactionException;
-        return lackedConnection ? result : failIfLast(batch, result);
+        return lackedConnection ? result : failIfLast(batch, result.withBackoff(backoff));
     }
 
     private AttemptResult postpone(RetryLaterException request) {
@@ -96,7 +99,8 @@ final class HandlerFailureClassifier {
 
     private AttemptResult unanswered(String answer) {
         AttemptResult result = AttemptResult.unavailable("No answer within " + target.timeoutAsText())
-                .withAnswer(answer);
+                .withAnswer(answer)
+                .withBackoff(backoff);
         return mode == HandlerMode.EXACTLY_ONCE ? result : result.asAbandoned();
     }
 

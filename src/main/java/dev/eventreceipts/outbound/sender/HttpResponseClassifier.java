@@ -3,6 +3,7 @@ package dev.eventreceipts.outbound.sender;
 import dev.eventreceipts.outbound.outbox.AttemptResult;
 import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
 import dev.eventreceipts.outbound.outbox.AttemptResult.Outcome;
+import dev.eventreceipts.outbound.outbox.Backoff;
 import dev.eventreceipts.outbound.outbox.ResultCode;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,6 +50,7 @@ final class HttpResponseClassifier {
                 status,
                 "",
                 Duration.ofSeconds(seconds),
+                Backoff.DEFAULT,
                 false,
                 status == 429 ? ResultCode.POSTPONED : null);
     }

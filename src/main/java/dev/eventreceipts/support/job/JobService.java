@@ -110,6 +110,13 @@ public class JobService {
         return repository.findLockedById(id).filter(job -> job.kind().equals(kind.name()));
     }
 
+    /** The jobs of one type that are running. */
+    public List<Job> findRunning(JobKind<?> kind) {
+        return runner.findRunning().stream()
+                .filter(job -> job.kind().equals(kind.name()))
+                .toList();
+    }
+
     /** The latest jobs of one type, such as replays, newest first. */
     public List<Job> findLatest(JobKind<?> kind, Limit limit) {
         return repository.findByKindOrderByCreatedAtDesc(kind.name(), limit);

@@ -97,12 +97,12 @@ document.addEventListener('htmx:load', event => {
   if (link) document.querySelector(`#ahead ~ tbody:has([href="${link.getAttribute('href')}"])`)?.remove();
 });
 
-// leaves empty filters out of the URL, and sends times in UTC
+// sends times in UTC, and leaves empty filters out of the URL
 document.addEventListener('formdata', event => {
   for (const [name, value] of [...event.formData]) {
-    if (event.target.method !== 'get') continue;
-    if (value === '') event.formData.delete(name);
-    else if (event.target.elements[name].type === 'datetime-local') event.formData.set(name, new Date(value).toISOString());
+    const isTime = event.target.elements[name]?.type === 'datetime-local';
+    if (value !== '' && isTime) event.formData.set(name, new Date(value).toISOString());
+    if (value === '' && event.target.method === 'get') event.formData.delete(name);
   }
 });
 

@@ -198,7 +198,7 @@ class StoredFormatTests {
     /** Comments count too. Until 1.0.0 is published, edit V1 and V2, and renew their checksums here. */
     @Test
     void checksumsOfMigrationsAreUnchanged() {
-        pin(checksums("migration"), "[-1882352901]");
+        pin(checksums("migration"), "[1245727987]");
         pin(checksums("postgresql"), "[-925131425]");
         pin(checksums("h2"), "[-2082670334]");
     }

@@ -364,7 +364,8 @@ class SharedContractsIntegrationTests {
 
         one.remove("old");
         assertThat(two.deliver("old", 1).status()).isEqualTo(201);
-        assertThat(two.client.get("/console/consumer?id=old").text()).contains("No running instance has declared");
+        assertThat(two.client.get("/console/consumer?id=old").text())
+                .contains("No running instance declares this consumer");
 
         await().until(() -> two.client.get("/consumers/old").status() == 404);
         assertThat(one.deliver("old", 1).reason()).isEqualTo("type-not-in-contract");

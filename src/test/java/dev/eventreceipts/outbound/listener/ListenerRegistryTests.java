@@ -403,6 +403,25 @@ class ListenerRegistryTests {
         void listen() {}
     }
 
+    static class ShortBackoff {
+        @WebhookListener(
+                id = "a",
+                from = "github",
+                type = "a",
+                backoff = {"1s", "999ms"})
+        void on() {}
+    }
+
+    static class LongBackoff {
+        @WebhookListener(id = "a", from = "github", type = "a", backoff = "25h")
+        void on() {}
+    }
+
+    static class NoResultVersion {
+        @WebhookListener(id = "a", from = "github", type = "a", resultVersion = "0")
+        void on() {}
+    }
+
     static class NoConcurrency {
         @WebhookListener(id = "a", from = "github", type = "a", concurrency = "many")
         void listen() {}
@@ -443,6 +462,9 @@ class ListenerRegistryTests {
             ShortTimeout           | timeout = "30" must be a duration from 100ms to 1d
             LongTimeout            | timeout = "99999d" must be a duration from 100ms to 1d
             EmptyBatch             | its batchSize resolves to nothing
+            ShortBackoff           | backoff = "999ms" must be a duration from 1s to 1d
+            LongBackoff            | backoff = "25h" must be a duration from 1s to 1d
+            NoResultVersion        | resultVersion = "0" must be a number from 1
             NoConcurrency          | concurrency = "many" must be a number from 1 to 1000
             """)
     void misconfiguredListenerFailsStartupWithItsNameAndTheFix(String name, String message) throws Exception {

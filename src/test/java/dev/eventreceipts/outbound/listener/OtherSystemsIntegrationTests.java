@@ -93,6 +93,17 @@ class OtherSystemsIntegrationTests {
             throw new IllegalStateException();
         }
 
+        @WebhookListener(id = "calm", type = "calm", backoff = "${backoff:10m,5h}")
+        void calm() {
+            throw new IllegalStateException();
+        }
+
+        @WebhookListener(id = "late", type = "late", timeout = "100ms", backoff = "10m")
+        @Transactional(propagation = Propagation.NOT_SUPPORTED)
+        void late() throws InterruptedException {
+            new CountDownLatch(1).await();
+        }
+
         @WebhookListener(id = "stray", type = "stray")
         void stray(Receipt receipt) {
             throw receipt.attempt() == 1 ? new RetryLaterException(Duration.ofHours(1)) : new IllegalStateException();
@@ -312,6 +323,35 @@ class OtherSystemsIntegrationTests {
         updateMessages("patient", "attempts = 10, due_at = now()");
 
         awaitMessages("patient", "state = 'failed' and attempts = 12 and failures = 2", 1);
+    }
+
+    @Test
+    void listenerChoosesItsBackoffWhoseLastDelayRepeats() {
+        sendMany("calm", 1);
+        awaitBackoff("calm", 1, "10 minutes");
+
+        updateMessages("calm", "due_at = now()");
+        awaitBackoff("calm", 2, "5 hours");
+
+        post(client, "/consumers/calm/pause");
+        post(client, "/consumers/calm/resume");
+        awaitBackoff("calm", 3, "5 hours");
+
+        updateMessages("calm", "state = 'sending', retry = false, lease = gen_random_uuid(), due_at = now()");
+        awaitBackoff("calm", 4, "2 minutes"); // A lost attempt keeps the default.
+    }
+
+    @Test
+    void backoffAppliesAfterATimeout() {
+        sendMany("late", 1);
+
+        awaitBackoff("late", 1, "10 minutes");
+    }
+
+    private static void awaitBackoff(String consumer, int failures, String delay) {
+        String condition =
+                "failures = %s and due_at - failed_at between 0.8 * interval '%2$s' and 1.2 * interval '%2$s'";
+        awaitMessages(consumer, condition.formatted(failures, delay), 1);
     }
 
     @Test

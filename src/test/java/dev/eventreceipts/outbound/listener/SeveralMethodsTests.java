@@ -318,6 +318,16 @@ class SeveralMethodsTests {
         void on(CountedV2 counted) {}
     }
 
+    static class OtherBackoff extends First {
+        @WebhookListener(id = "stock", type = "stock.counted", versions = "2", key = "sku", backoff = "1m")
+        void on(CountedV2 counted) {}
+    }
+
+    static class OtherResultVersion extends First {
+        @WebhookListener(id = "stock", type = "stock.counted", versions = "2", key = "sku", resultVersion = "2")
+        void on(CountedV2 counted) {}
+    }
+
     static class OtherConcurrency extends First {
         @WebhookListener(id = "stock", type = "stock.counted", versions = "2", key = "sku", concurrency = "2")
         void on(CountedV2 counted) {}
@@ -355,6 +365,8 @@ class SeveralMethodsTests {
             OtherOrder     | but differ in order
             OtherCount     | but differ in orderBy
             OtherTimeout   | but differ in timeout
+            OtherBackoff   | but differ in backoff
+            OtherResultVersion | but differ in resultVersion
             OtherConcurrency | but differ in concurrency
             OtherExceptions | but differ in noRetryFor
             Batch          | but differ in batchSize

@@ -17,11 +17,13 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.aop.AfterReturningAdvice;
 import org.springframework.aop.framework.ProxyFactory;
@@ -147,12 +149,77 @@ class DecisionIntegrationTests {
                     .contains("has removed");
             assertThat(resend("/messages/" + uncertain + "/resend").status()).isEqualTo(409);
 
-            assertThat(resend("/messages/resend?consumer=mail@1").text())
+            messages.forEach(message -> leaveBehind(message, "result_version = 7"));
+            HtmlPage consumer = open("/console/consumer?id=mail@1");
+            consumer.<HtmlInput>getElementByName("resultVersion").setValue("7");
+            assertThat(press(consumer, "Count events to resend").asNormalizedText())
+                    .contains("delivered with result version 7", "Keep their results: " + ids.get(2) + ".");
+            assertThat(resend("/messages/resend?consumer=mail@1&resultVersion=7")
+                            .text())
                     .isEqualTo("{\"changed\":2,\"withoutData\":1}");
             messages.forEach(message -> awaitOutcome(message, "delivered"));
 
             assertThat(ids).map(id -> REQUESTS.get(id).size()).containsExactly(2, 2, 1);
             assertThat(readEvent(messages.get(0))).contains("resent it to mail", "“test”");
+        }
+
+        @ParameterizedTest
+        @CsvSource(delimiter = '|', textBlock = """
+                resend?from=2020-01-01T00:00:00Z            | 400 | A resend needs an end
+                resend?resultVersion=1                      | 409 | First deploy the fix with a higher resultVersion
+                resend?resultVersion=0                      | 400 | resultVersion must be a number from 1
+                resend?resultVersion=2&outcome=failed       | 400 | resultVersion selects only delivered events
+                retry?resultVersion=2                       | 400 | You cannot retry by resultVersion
+                confirm?resultVersion=2&outcome=uncertain   | 400 | You cannot confirm by resultVersion
+                dismiss?resultVersion=2&outcome=failed      | 400 | You cannot dismiss by resultVersion
+                """)
+        void riskySelectionIsRejectedWithItsFix(String request, int status, String advice) {
+            Response response = resend("/messages/" + request + "&consumer=billing@1");
+
+            assertThat(response.status()).isEqualTo(status);
+            assertThat(response.at("/detail")).contains(advice);
+        }
+
+        @Test
+        void messageHasTheResultVersionOfItsContractAndItsBulkResendIsAuditedWithTheSelection() throws IOException {
+            String id = ReceiverClient.newId();
+            String message = deliver(id, "billing", "200");
+            assertThat(awaitOutcome(message, "delivered").at("/resultVersion")).isEqualTo("1");
+            assertThat(readEvent(message)).contains("The last attempt of billing@1 had result version 1.");
+            assertThat(receiver.get("/messages?resultVersion=1&id=" + id).items())
+                    .hasSize(1);
+            assertThat(receiver.get("/messages?resultVersion=2&id=" + id).items())
+                    .isEmpty();
+
+            String selection = "consumer=billing%401&from=2020-01-01T00:00:00Z&id=" + id;
+            assertThat(resend("/messages/resend?" + selection).at("/changed")).isEqualTo("1");
+
+            assertThat(receiver.get("/audit?action=resend-message").at("/items/0/target"))
+                    .isEqualTo("/messages?" + selection);
+            assertThat(readEvent(message)).contains("resent it to billing");
+            HtmlPage activity = open("/console/activity");
+            assertThat(activity.asNormalizedText()).contains("for billing@1, from=2020-01-01T00:00:00Z, id=" + id);
+            assertThat(activity.getAnchorByText("resent an event").getHrefAttribute())
+                    .isEqualTo("/console/consumer?id=billing%401");
+            awaitOutcome(message, "delivered");
+        }
+
+        @Test
+        void consumersPageShowsAResendUntilItsJobHasEnded() throws IOException {
+            String notice = "A resend is still running";
+            resend("/messages/resend?consumer=billing@1&resultVersion=99");
+            assertThat(open("/console/consumer?id=billing@1").asNormalizedText())
+                    .doesNotContain(notice);
+            String setState = """
+                    update event_receipts_job set state = ?, next_step_at = current_timestamp + interval '1' hour
+                    where created_at = (select max(created_at) from event_receipts_job)""";
+
+            jdbc.update(setState, "RUNNING");
+
+            assertThat(open("/console/consumer?id=billing@1").asNormalizedText())
+                    .contains(notice);
+            assertThat(open("/console/consumer?id=mail@1").asNormalizedText()).doesNotContain(notice);
+            jdbc.update(setState, "FINISHED");
         }
 
         @ParameterizedTest

@@ -121,7 +121,11 @@ class UnknownBacklogIntegrationTests {
                         "lease",
                         100,
                         () -> assertThat(database.joinAsWriter(pipeline -> updates.lease(
-                                                pipeline, lease, lease.quotas().get(0), Instant.EPOCH))
+                                                pipeline,
+                                                lease,
+                                                1,
+                                                lease.quotas().get(0),
+                                                Instant.EPOCH))
                                         .get())
                                 .isEqualTo(16)),
                 update(

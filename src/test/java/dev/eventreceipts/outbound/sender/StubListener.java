@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.sender;
 
+import dev.eventreceipts.outbound.outbox.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -20,7 +21,8 @@ record StubListener(
 
     @Override
     public Limits limits() {
-        return new Limits(Duration.ofSeconds(20), 2, batchSize, Integer.MAX_VALUE, Set.of());
+        var backoff = new Backoff(List.of(Duration.ofHours(1)));
+        return new Limits(Duration.ofSeconds(20), 2, batchSize, Integer.MAX_VALUE, backoff, Set.of());
     }
 
     @Override

@@ -1,0 +1,11 @@
+package dev.eventreceipts.core.revision;
+
+import java.time.Instant;
+
+/**
+ * The state of a consumer that no running instance declares. It collects events for a while, in case the removal is a
+ * mistake, and then ends.
+ *
+ * @param endsAt when the consumer will end, or has ended
+ */
+public record Removal(Instant endsAt, boolean hasEnded) {}
