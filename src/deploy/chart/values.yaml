@@ -16,7 +16,7 @@ image:
 imagePullSecrets: [] # as in [{ name: registry }]
 
 database:
-  url: "" # required, as in jdbc:postgresql://db.example/receipts
+  url: "" # required, as in jdbc:postgresql://db.example/receipts?targetServerType=primary
   username: receipts
 
 # Required: the name of a Secret that you have created. Each key is the name of a setting, such as

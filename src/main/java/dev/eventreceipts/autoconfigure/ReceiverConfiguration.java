@@ -1,6 +1,7 @@
 package dev.eventreceipts.autoconfigure;
 
 import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.JpaConnectionProvider;
 import dev.eventreceipts.support.database.JsonColumnMapper;
 import dev.eventreceipts.support.host.Schedulers;
 import jakarta.persistence.EntityManagerFactory;
@@ -84,11 +85,18 @@ class ReceiverConfiguration {
         factory.setPackagesToScan("dev.eventreceipts");
         factory.setBootstrapExecutor(taskScheduler);
         factory.setJpaPropertyMap(Map.of(
-                "hibernate.hbm2ddl.auto", "none",
-                "hibernate.jdbc.time_zone", "UTC",
-                "hibernate.physical_naming_strategy", PhysicalNamingStrategySnakeCaseImpl.class.getName(),
-                "hibernate.type.json_format_mapper", JsonColumnMapper.class.getName(),
-                "jakarta.persistence.validation.mode", "none"));
+                "hibernate.connection.provider_class",
+                new JpaConnectionProvider(dataSource),
+                "hibernate.hbm2ddl.auto",
+                "none",
+                "hibernate.jdbc.time_zone",
+                "UTC",
+                "hibernate.physical_naming_strategy",
+                PhysicalNamingStrategySnakeCaseImpl.class.getName(),
+                "hibernate.type.json_format_mapper",
+                JsonColumnMapper.class.getName(),
+                "jakarta.persistence.validation.mode",
+                "none"));
         return factory;
     }
 

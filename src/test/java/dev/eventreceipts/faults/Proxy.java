@@ -38,7 +38,7 @@ final class Proxy implements AutoCloseable {
     }
 
     private final ServerSocket listener = new ServerSocket(0, 200, InetAddress.getLoopbackAddress());
-    private final int target;
+    private volatile int target;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final AtomicInteger toSwallow = new AtomicInteger();
     private final AtomicInteger swallowed = new AtomicInteger();
@@ -60,6 +60,11 @@ final class Proxy implements AutoCloseable {
         if (state == Network.CUT) {
             sockets.forEach(Proxy::close);
         }
+    }
+
+    /** Sends new connections to another port, as a change in DNS does. Open connections stay where they are. */
+    void redirect(int port) {
+        target = port;
     }
 
     /** Swallows the response to the next commit of receipts, and closes that connection. */

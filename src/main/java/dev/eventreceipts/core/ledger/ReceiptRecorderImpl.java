@@ -198,9 +198,8 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
 
     /** Logs each kind of failure once. During a restore, for example, first a table is missing and then its key. */
     private void logUnavailable(NestedRuntimeException failure) {
-        Throwable cause = failure.getMostSpecificCause();
-        if (loggedFailures.add(cause.getClass())) {
-            log.warn("The database does not record deliveries, which are answered 503: {}", cause.getMessage());
+        if (loggedFailures.add(failure.getMostSpecificCause().getClass())) {
+            log.warn("The database does not record deliveries, which are answered 503: {}", Database.describe(failure));
         }
     }
 

@@ -209,7 +209,7 @@ public class ContractRegistry {
         Map<String, String> schemas = active.map(ConsumerContract::schemas).orElse(Map.of());
         ConsumerContract contract = yaml.read(files.schemas().with(schemas));
 
-        Set<String> targets = targets();
+        Set<String> targets = instances.findTargets();
         Set<String> producers = new TreeSet<>();
         active.map(ConsumerContract::deliverTo).ifPresent(targets::add);
         active.map(ConsumerContract::from).ifPresent(producers::addAll);
@@ -222,12 +222,5 @@ public class ContractRegistry {
             throw yaml.invalid("/deliver-to", rule + targets);
         }
         return contract;
-    }
-
-    /** The names of the targets, handlers and listeners of all running instances, sorted. */
-    private Set<String> targets() {
-        Set<String> targets = new TreeSet<>();
-        instances.list().forEach(instance -> targets.addAll(instance.metadata().targets()));
-        return targets;
     }
 }

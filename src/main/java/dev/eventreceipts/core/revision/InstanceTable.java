@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.Environment;
@@ -138,6 +139,16 @@ public class InstanceTable {
                                 JsonMapper.shared().readValue(row.getString("metadata"), Metadata.class),
                                 row.getBoolean("uses_cache"),
                                 row.getBoolean("wants_change")));
+    }
+
+    /**
+     * The names of the targets, handlers and listeners of all running instances, sorted. They include this instance's,
+     * even while it cannot write its heartbeat.
+     */
+    public Set<String> findTargets() {
+        Set<String> names = new TreeSet<>(targets.names());
+        list().forEach(instance -> names.addAll(instance.metadata().targets()));
+        return names;
     }
 
     /** Locks all instances' rows, so that other callers and all heartbeats wait until the caller's transaction ends. */

@@ -206,6 +206,28 @@ class RevisionCoordinator implements SmartLifecycle {
             listenerIds.check(); // Another release may have become ready while this one was starting.
         }
         isRunning = true;
+        while (!tryJoin()) {
+            pause();
+        }
+        joined.countDown();
+    }
+
+    /** Returns false if it has waited in vain for another instance, which may be activating its own contracts. */
+    private boolean tryJoin() {
+        try {
+            join();
+            return true;
+        } catch (DataAccessException | TransactionException e) {
+            if (!Database.isLockConflict(e) && !Database.isStatementTimeout(e)) {
+                throw e;
+            }
+            log.info(
+                    "This instance is not ready yet, because another transaction has locked the contracts. Trying again");
+            return false;
+        }
+    }
+
+    private void join() {
         instances.removeDead();
         lastHeartbeatAt = System.nanoTime();
         List<Instance> running = synchronize();
@@ -219,7 +241,6 @@ class RevisionCoordinator implements SmartLifecycle {
             running = synchronize();
         }
         listenerIds.storeRenamedMethods(cache);
-        joined.countDown();
     }
 
     private boolean hasInactiveDeclaration(ActiveRevisions known) {

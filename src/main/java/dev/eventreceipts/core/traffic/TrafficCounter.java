@@ -97,6 +97,7 @@ public class TrafficCounter implements AutoCloseable {
         this.jdbc = new JdbcTemplate(dataSource);
         this.transactions = new TransactionTemplate(new JdbcTransactionManager(dataSource));
         jdbc.setQueryTimeout(FLUSH_TIMEOUT_SECONDS);
+        database.evictor().watch(jdbc);
     }
 
     /**

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -37,9 +36,7 @@ class MissingTargetFinder {
     /** Returns an entry for each of these consumers whose messages cannot be sent. */
     Map<String, MissingTarget> findAmong(Collection<String> consumers) {
         Contracts active = contracts.freshIfAvailable();
-        Set<String> available = instances.list().stream()
-                .flatMap(instance -> instance.metadata().targets().stream())
-                .collect(Collectors.toSet());
+        Set<String> available = instances.findTargets();
         Map<String, MissingTarget> missing = new HashMap<>();
         for (String consumer : consumers) {
             String target = active.findTarget(consumer).orElse(null);

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.data.jpa.domain.Specification;
@@ -145,10 +146,12 @@ class ListenerRejectionReplayer {
     /** Adds the rejections to their listeners' audit entries. Returns the existing entries and the new ones. */
     private Map<String, UUID> addToAuditLog(List<Rejection> replayed) {
         Map<String, UUID> entries = new HashMap<>(auditEntries);
-        for (Rejection rejection : replayed) {
-            UUID entry = entries.computeIfAbsent(Objects.requireNonNull(rejection.consumer()), this::addAuditEntry);
-            audited.add(entry, List.of(Replayer.path(rejection.id())));
-        }
+        replayed.stream()
+                .collect(Collectors.groupingBy(
+                        rejection -> Objects.requireNonNull(rejection.consumer()),
+                        Collectors.mapping(Rejection::id, Collectors.toList())))
+                .forEach((listener, ids) ->
+                        audited.add(entries.computeIfAbsent(listener, this::addAuditEntry), Replayer.paths(ids)));
         return entries;
     }
 

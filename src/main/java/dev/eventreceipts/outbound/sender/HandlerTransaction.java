@@ -1,9 +1,8 @@
 package dev.eventreceipts.outbound.sender;
 
-import com.zaxxer.hikari.HikariConfigMXBean;
-import com.zaxxer.hikari.HikariDataSource;
 import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.outbox.OutboxStore;
+import dev.eventreceipts.support.database.ConnectionEvictor;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -12,7 +11,6 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.boot.jdbc.DataSourceUnwrapper;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -141,22 +139,12 @@ final class HandlerTransaction extends HandlerExecution implements TransactionSy
             Connection physical = pooled.unwrap(Connection.class);
             physical.abort(Runnable::run);
             if (!physical.isClosed()) { // H2 ignores abort
-                evictConnections();
+                // HikariCP does not recognize a closed H2 connection by its errors, and would hand it out again.
+                ConnectionEvictor.evict(database);
                 physical.close();
             }
         } catch (SQLException e) {
             log.debug("The pool has noticed that the connection is closed", e);
-        }
-    }
-
-    /**
-     * Makes the pool replace its connections. HikariCP does not recognise a closed H2 connection by its errors, and
-     * would hand it out again.
-     */
-    private void evictConnections() {
-        var pool = DataSourceUnwrapper.unwrap(database, HikariConfigMXBean.class, HikariDataSource.class);
-        if (pool != null) {
-            pool.getHikariPoolMXBean().softEvictConnections();
         }
     }
 }

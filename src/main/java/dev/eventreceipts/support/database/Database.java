@@ -8,6 +8,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
@@ -34,7 +35,8 @@ import org.springframework.util.Assert;
  * Everything else shares the application's pool.
  *
  * <p>Every transaction that the receiver begins is read committed. It also {@linkplain Dialect#limitIdleTime limits its
- * idle time}, so that no lock outlives a frozen or lost instance for long.
+ * idle time}, so that no lock outlives a frozen or lost instance for long. Those transactions and the auto-committed
+ * statements have a {@link NetworkTimeout}.
  */
 @Component
 public class Database implements AutoCloseable {
@@ -57,11 +59,14 @@ public class Database implements AutoCloseable {
     /** The SQL states of a timeout and a deadlock on PostgreSQL, and of a timeout on H2. */
     private static final Set<String> LOCK_CONFLICTS = Set.of("55P03", "40P01", "HYT00");
 
+    private static final Set<String> QUERY_CANCELED = Set.of("57014");
+
     private final TransactionTemplate transactions;
     private final TransactionTemplate transactionsWithoutJpa;
     private final String schema;
     private final Dialect dialect;
     private final HikariDataSource deliveryPool;
+    private final ConnectionEvictor evictor;
     private final SqlWriter deliveries;
     private final SqlWriter shared;
 
@@ -96,6 +101,9 @@ public class Database implements AutoCloseable {
         this.deliveryPool = createDeliveryPool(dataSource, dialect, metrics);
         this.deliveries = new SqlWriter(dialect, deliveryPool, MAX_IDLE_TIME_OF_DELIVERY);
         deliveries.jdbc().setQueryTimeout(DELIVERY_STATEMENT_TIMEOUT_SECONDS);
+        this.evictor = new ConnectionEvictor(List.of(dataSource, deliveryPool));
+        evictor.watch(shared.jdbc());
+        evictor.watch(deliveries.jdbc());
     }
 
     /**
@@ -104,17 +112,22 @@ public class Database implements AutoCloseable {
      * waits for all other writers.
      */
     public <T> T inWriteTransaction(Supplier<T> work) {
-        return transactions.execute(status -> {
-            joinAsWriter();
-            return work.get();
-        });
+        try {
+            return transactions.execute(status -> {
+                joinAsWriter();
+                return work.get();
+            });
+        } catch (RuntimeException e) {
+            evictor.evictIfReadOnly(e); // JPA's statements do not pass through a template.
+            throw e;
+        }
     }
 
     /** Like {@link #inWriteTransaction}, for work without a result. */
     public void runInWriteTransaction(Runnable work) {
-        transactions.executeWithoutResult(status -> {
-            joinAsWriter();
+        inWriteTransaction(() -> {
             work.run();
+            return true;
         });
     }
 
@@ -170,9 +183,32 @@ public class Database implements AutoCloseable {
 
     /** Whether a statement has failed because it waited in vain for the lock of another transaction. */
     public static boolean isLockConflict(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .anyMatch(cause -> cause instanceof SQLException sql
-                        && LOCK_CONFLICTS.contains(String.valueOf(sql.getSQLState())));
+        return hasSqlState(failure, LOCK_CONFLICTS);
+    }
+
+    /**
+     * Whether a statement was cancelled at its timeout. That is how a wait for a lock ends in the pool for deliveries.
+     */
+    public static boolean isStatementTimeout(Throwable failure) {
+        return hasSqlState(failure, QUERY_CANCELED);
+    }
+
+    static boolean hasSqlState(Throwable failure, Set<String> states) {
+        return withCauses(failure)
+                .anyMatch(cause ->
+                        cause instanceof SQLException sql && states.contains(String.valueOf(sql.getSQLState())));
+    }
+
+    /** Returns the innermost message of a failure. The root cause of a broken connection has none. */
+    public static String describe(Throwable failure) {
+        return withCauses(failure)
+                .map(Throwable::getMessage)
+                .filter(Objects::nonNull)
+                .reduce(failure.toString(), (outer, inner) -> inner);
+    }
+
+    private static Stream<Throwable> withCauses(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
     }
 
     /**
@@ -194,6 +230,10 @@ public class Database implements AutoCloseable {
      */
     public JdbcTemplate reader() {
         return (TransactionSynchronizationManager.isSynchronizationActive() ? shared : deliveries).jdbc();
+    }
+
+    public ConnectionEvictor evictor() {
+        return evictor;
     }
 
     public Dialect dialect() {
@@ -258,7 +298,7 @@ public class Database implements AutoCloseable {
         return new HikariDataSource(config);
     }
 
-    private static @Nullable HikariDataSource findPool(DataSource dataSource) {
+    static @Nullable HikariDataSource findPool(DataSource dataSource) {
         return DataSourceUnwrapper.unwrap(dataSource, HikariConfigMXBean.class, HikariDataSource.class);
     }
 }

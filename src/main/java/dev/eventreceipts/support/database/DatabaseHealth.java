@@ -41,9 +41,8 @@ class DatabaseHealth implements HealthIndicator {
             long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
             return Health.up().withDetail("insertMillis", took).build();
         } catch (DataAccessException | TransactionException e) {
-            Throwable cause = e.getMostSpecificCause();
             return Health.down()
-                    .withDetail("reason", "The database does not accept writes: " + cause.getMessage())
+                    .withDetail("reason", "The database does not accept writes: " + Database.describe(e))
                     .build();
         }
     }

@@ -1,6 +1,8 @@
 package dev.eventreceipts.support.database;
 
 import dev.eventreceipts.support.host.InvalidSetupException;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +22,8 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.jdbc.support.SqlArrayValue;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * PostgreSQL 13 to 18. Any number of transactions may write at the same time.
@@ -155,6 +159,7 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     @Override
     public void beginOwnTransaction(Pipeline pipeline, Duration maxIdleTime) {
         pipeline.jdbc().execute((Statement statement) -> { // A lazy proxy has no connection before a statement.
+            setNetworkTimeoutUntilCompletion(statement.getConnection());
             // Without auto-commit, HikariCP leaves its init SQL and its test query uncommitted, and the level cannot
             // change after a query. Otherwise, the driver sends nothing for this commit.
             statement.getConnection().commit();
@@ -162,6 +167,18 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
         });
         pipeline.execute("set transaction isolation level read committed");
         limitIdleTime(pipeline, maxIdleTime);
+    }
+
+    /** A transaction of JPA already has its timeout from {@link JpaConnectionProvider}. */
+    private static void setNetworkTimeoutUntilCompletion(Connection connection) throws SQLException {
+        if (TransactionSynchronizationManager.isSynchronizationActive() && NetworkTimeout.set(connection)) {
+            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                @Override
+                public void afterCompletion(int status) {
+                    NetworkTimeout.restore(connection);
+                }
+            });
+        }
     }
 
     /** The chain keeps read committed. At a role's default of serializable, even a query can fail to serialize. */

@@ -2,6 +2,7 @@ package dev.eventreceipts.support.database;
 
 import java.sql.SQLException;
 import java.sql.SQLWarning;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -18,7 +19,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /**
  * Fails a commit that no standby has confirmed, and repeats an auto-committed statement that could not be serialized.
- * It also explains the failure of an insert into a table that lacks its key.
+ * It also explains the failure of an insert into a table that lacks its key, and gives an auto-committed statement a
+ * {@link NetworkTimeout}.
  */
 final class PostgresTemplate extends JdbcTemplate {
 
@@ -41,6 +43,27 @@ final class PostgresTemplate extends JdbcTemplate {
         this.dialect = dialect;
         this.maxIdleTime = maxIdleTime;
         setIgnoreWarnings(false);
+    }
+
+    @Override
+    protected void applyStatementSettings(Statement statement) throws SQLException {
+        super.applyStatementSettings(statement);
+        if (isAutoCommitted()) {
+            NetworkTimeout.set(statement.getConnection());
+        }
+    }
+
+    /** This is the template's last call before it releases the connection, also after an SQLException. */
+    @Override
+    protected void handleWarnings(Statement statement) throws SQLException {
+        if (isAutoCommitted()) {
+            NetworkTimeout.restore(statement.getConnection());
+        }
+        super.handleWarnings(statement);
+    }
+
+    private boolean isAutoCommitted() {
+        return !TransactionSynchronizationManager.hasResource(obtainDataSource());
     }
 
     /**
@@ -101,7 +124,7 @@ final class PostgresTemplate extends JdbcTemplate {
         } catch (DataAccessException e) {
             boolean isConflict =
                     e.getCause() instanceof SQLException cause && SERIALIZATION_FAILURE.equals(cause.getSQLState());
-            if (!isConflict || TransactionSynchronizationManager.hasResource(obtainDataSource())) {
+            if (!isConflict || !isAutoCommitted()) {
                 throw e;
             }
             return new TransactionTemplate(dialect.createTransactionManager(this)).execute(status -> {

@@ -92,8 +92,7 @@ final class SchemaMigrator {
         } catch (RetryException e) {
             if (sqlState(e).equals(INSUFFICIENT_PRIVILEGE)) {
                 throw new InvalidSetupException(
-                        "The database user lacks a privilege. "
-                                + NestedExceptionUtils.getMostSpecificCause(e).getMessage(),
+                        "The database user lacks a privilege. " + Database.describe(e),
                         "Grant it, or set spring.flyway.user and spring.flyway.password to a user who may create tables."
                                 + " The tables are created in the first schema of the search path, which you can choose"
                                 + " with currentSchema in spring.datasource.url. Never use a schema that Supabase or"

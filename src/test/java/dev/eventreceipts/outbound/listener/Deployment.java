@@ -30,7 +30,7 @@ import org.springframework.validation.Validator;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /** A running application with some listeners for Stripe. Several may share a database, as in a rollout. */
-final class Deployment implements AutoCloseable {
+public final class Deployment implements AutoCloseable {
 
     private static final String SECRET = "whsec_made-up-for-this-test";
 
@@ -48,7 +48,7 @@ final class Deployment implements AutoCloseable {
     }
 
     /** @param database from {@link PostgresServer#newDatabase} */
-    Deployment(String database, Class<?> listeners, String... settings) {
+    public Deployment(String database, Class<?> listeners, String... settings) {
         this(configure(database, listeners, settings).run());
     }
 
@@ -89,11 +89,11 @@ final class Deployment implements AutoCloseable {
         return application;
     }
 
-    ReceiverClient operator() {
+    public ReceiverClient operator() {
         return new ReceiverClient(port).below("/event-receipts").asOperator("ada", "secret");
     }
 
-    ReceiverClient.Response send(String body) throws GeneralSecurityException {
+    public ReceiverClient.Response send(String body) throws GeneralSecurityException {
         long time = Instant.now().getEpochSecond();
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(new SecretKeySpec(SECRET.getBytes(UTF_8), "HmacSHA256"));
@@ -118,12 +118,12 @@ final class Deployment implements AutoCloseable {
         return browser.getPage(console + path);
     }
 
-    JdbcTemplate database() {
+    public JdbcTemplate database() {
         return application.getBean(JdbcTemplate.class);
     }
 
     /** A bean of the receiver's own context. */
-    <T> T bean(Class<T> type) {
+    public <T> T bean(Class<T> type) {
         return application.getBean(ReceiverContext.class).context().getBean(type);
     }
 

@@ -1,0 +1,68 @@
+package dev.eventreceipts.support.database;
+
+import com.zaxxer.hikari.HikariDataSource;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.SQLExceptionTranslator;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Makes the pools replace their connections when a write has reached a read-only server. During a failover by DNS, a
+ * pool can connect to a standby, and would keep those connections for half an hour, because they pass its validation.
+ */
+public final class ConnectionEvictor {
+
+    private static final Set<String> READ_ONLY_TRANSACTION = Set.of("25006");
+
+    /** The database may stay read-only, for example while its disk is full. */
+    private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final Logger log = LoggerFactory.getLogger(ConnectionEvictor.class);
+
+    private final List<DataSource> pools;
+    private long evictedAt = System.nanoTime() - MIN_INTERVAL_NANOS;
+
+    ConnectionEvictor(List<DataSource> pools) {
+        this.pools = pools;
+    }
+
+    /** Closes the idle connections of a HikariCP pool now, and the others when they return. It ignores other pools. */
+    public static void evict(DataSource dataSource) {
+        HikariDataSource pool = Database.findPool(dataSource);
+        if (pool != null && pool.getHikariPoolMXBean() != null) {
+            pool.getHikariPoolMXBean().softEvictConnections();
+        }
+    }
+
+    /** Passes each failure of the template's statements to {@link #evictIfReadOnly}. */
+    public void watch(JdbcTemplate jdbc) {
+        SQLExceptionTranslator translator = jdbc.getExceptionTranslator();
+        jdbc.setExceptionTranslator((task, sql, failure) -> {
+            evictIfReadOnly(failure);
+            return translator.translate(task, sql, failure);
+        });
+    }
+
+    /** Evicts the connections if a write has failed with {@code 25006}, unless the caller has asked for read-only. */
+    void evictIfReadOnly(Throwable failure) {
+        if (Database.hasSqlState(failure, READ_ONLY_TRANSACTION)
+                && !TransactionSynchronizationManager.isCurrentTransactionReadOnly()
+                && tryBeginEviction()) {
+            log.info("The database is read-only, perhaps because it is a standby. Its connections are being replaced");
+            pools.forEach(ConnectionEvictor::evict);
+        }
+    }
+
+    private synchronized boolean tryBeginEviction() {
+        boolean isDue = System.nanoTime() - evictedAt >= MIN_INTERVAL_NANOS;
+        if (isDue) {
+            evictedAt = System.nanoTime();
+        }
+        return isDue;
+    }
+}
