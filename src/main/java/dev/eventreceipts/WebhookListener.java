@@ -131,7 +131,8 @@ public @interface WebhookListener {
      * <p>A comparison needs its value. If the value is absent, an object or a list, the event is rejected and stored,
      * unless another condition filters it. A {@code ?} before the operator says that the producer may omit the value,
      * which then counts as null: {@code /metadata/app?=shop} filters such an event, and {@code /coupon?!=FREE} lets it
-     * pass. {@code =*} and {@code !=*} only test whether a value is present.
+     * pass. {@code =*} and {@code !=*} only test whether a value is present. A null filters the event, unless it is a
+     * required top-level component of the method's record: that needs a {@code ?} too, or the event is rejected.
      *
      * <p>If the pointer is one of the places of a top-level component of the method's record, the condition sees that
      * component's JSON value, wherever it was found. An optional component does not replace the {@code ?}.

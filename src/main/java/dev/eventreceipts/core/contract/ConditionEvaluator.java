@@ -38,21 +38,27 @@ final class ConditionEvaluator {
     private final String consumer;
     private final ContractPart part;
     private final AcceptedVersion accepted;
+    private final long version;
     private final ValidEvent event;
     private final JsonNode data;
     private final Function<Field, @Nullable JsonNode> fieldReader;
 
-    /** @param fieldReader returns the value that the consumer sees, or null if the field violates the contract */
+    /**
+     * @param version the integer of the event's schema version
+     * @param fieldReader returns the value that the consumer sees, or null if the field violates the contract
+     */
     ConditionEvaluator(
             String consumer,
             ContractPart part,
             AcceptedVersion accepted,
+            long version,
             ValidEvent event,
             JsonNode data,
             Function<Field, @Nullable JsonNode> fieldReader) {
         this.consumer = consumer;
         this.part = part;
         this.accepted = accepted;
+        this.version = version;
         this.event = event;
         this.data = data;
         this.fieldReader = fieldReader;
@@ -118,11 +124,11 @@ final class ConditionEvaluator {
 
     /**
      * Tests a condition on a field that violates the contract. Only what counts as null can filter such an event,
-     * because a producer may send null in the events that a condition is meant to filter, even for a required field.
+     * because a producer may send null in the events that a condition is meant to filter.
      */
     private Result testInvalidField(Condition condition, FieldReference read, JsonNode given, JsonPointer pointer) {
         if (given.isNull()) {
-            return Result.of(condition, given);
+            return testNullField(condition, read.field());
         }
         JsonNode value = lookUp(given, read.member());
         if (condition.testsPresence() || Condition.isComparable(value)) {
@@ -131,6 +137,21 @@ final class ConditionEvaluator {
         return condition.isOptional()
                 ? Result.of(condition, value)
                 : reject(condition, Reason.INVALID_DATA_FIELD, read.field().name(), value, pointer);
+    }
+
+    /**
+     * Tests a condition on a field that is null and does not allow that. If the field is required, a comparison needs a
+     * {@code ?} to filter the event, because a producer that renames a field often leaves the old one null.
+     */
+    private Result testNullField(Condition condition, Field field) {
+        Result result = Result.of(condition, NullNode.getInstance());
+        boolean isRequired = field.defaultFor(version) == null;
+        if (!result.filters() || !isRequired || condition.isOptional() || condition.testsPresence()) {
+            return result;
+        }
+        JsonPointer pointer = accepted.placeOf(field, data);
+        String problem = "needs a value at %s, but this required field is null".formatted(pointer);
+        return reject(condition, Reason.INVALID_DATA_FIELD, field.name(), pointer, problem);
     }
 
     private Result testValue(Condition condition, JsonNode value, String name, JsonPointer pointer) {
@@ -160,6 +181,10 @@ final class ConditionEvaluator {
         String problem = value.isMissingNode()
                 ? "needs a value at %s, but the event has none".formatted(pointer)
                 : "cannot compare the %s at %s".formatted(value.isArray() ? "list" : "object", pointer);
+        return reject(condition, reason, name, pointer, problem);
+    }
+
+    private Result reject(Condition condition, Reason reason, String name, JsonPointer pointer, String problem) {
         String advice = "If the producer has renamed or moved the value, read it from both places:"
                 + " with @At on a top-level component of a listener's record, or with other-pointers or an adapter in a"
                 + " contract file. If the value has only one place in this version, correct the condition instead";

@@ -74,6 +74,7 @@ final class ContractEvaluator {
                 contract.id(),
                 part,
                 accepted,
+                numberOf(accepted),
                 event,
                 data,
                 field -> newProjection(accepted, data).readValue(field, event));

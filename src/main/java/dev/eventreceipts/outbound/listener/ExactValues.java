@@ -7,15 +7,22 @@ import java.math.BigDecimal;
 import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.Month;
 import java.time.OffsetDateTime;
+import java.time.Year;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.temporal.ChronoField;
+import java.time.temporal.Temporal;
+import java.time.temporal.TemporalAccessor;
 import java.util.Calendar;
 import java.util.Date;
 import java.util.GregorianCalendar;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.NumberUtils;
@@ -78,11 +85,44 @@ final class ExactValues extends ValueDeserializerModifier {
     }
 
     private static boolean needsCheck(Class<?> type, ValueDeserializer<?> deserializer) {
-        if (TIMES.containsKey(type)) {
-            return true;
+        boolean isTime =
+                Stream.of(Temporal.class, Date.class, Calendar.class).anyMatch(time -> time.isAssignableFrom(type));
+        return isTime || (NumberUtils.STANDARD_NUMBER_TYPES.contains(type) && PayloadMapper.isBuiltIn(deserializer));
+    }
+
+    /**
+     * The epoch seconds of a time, those of the middle of its year if it has no zone; zero if it has no year, or if it
+     * is null.
+     */
+    @SuppressWarnings("JavaUtilDate") // java.sql.Date does not support toInstant.
+    private static long secondsOf(@Nullable Object time) {
+        if (time instanceof TemporalAccessor temporal && temporal.isSupported(ChronoField.INSTANT_SECONDS)) {
+            return temporal.getLong(ChronoField.INSTANT_SECONDS);
         }
-        boolean isNumberOrDate = NumberUtils.STANDARD_NUMBER_TYPES.contains(type) || type == LocalDate.class;
-        return isNumberOrDate && PayloadMapper.isBuiltIn(deserializer);
+        if (time instanceof TemporalAccessor temporal && temporal.isSupported(ChronoField.YEAR)) {
+            return Year.from(temporal).atMonth(Month.JULY).atDay(1).toEpochSecond(LocalTime.MIN, ZoneOffset.UTC);
+        }
+        if (time instanceof Calendar calendar) {
+            return calendar.getTimeInMillis() / 1000;
+        }
+        return time instanceof Date date ? date.getTime() / 1000 : 0;
+    }
+
+    /** A time lies after the year 9999, or as far in the past. */
+    static final class TimeOutOfRangeException extends MismatchedInputException {
+
+        private static final long serialVersionUID = 1L;
+
+        private static final String ADVICE_ON_MILLISECONDS = ". If the number is in milliseconds, annotate it with"
+                + " @JsonFormat(shape = NUMBER, without = READ_DATE_TIMESTAMPS_AS_NANOSECONDS)";
+
+        /** What the value must be, as the end of a sentence. It does not quote the payload. */
+        final String expectation;
+
+        private TimeOutOfRangeException(JsonParser parser, Class<?> type, boolean mayBeMilliseconds) {
+            super(parser, "The time is out of range", type);
+            this.expectation = "a time up to the year 9999" + (mayBeMilliseconds ? ADVICE_ON_MILLISECONDS : "");
+        }
     }
 
     /** Checks a value before the wrapped deserializer reads it. */
@@ -115,10 +155,24 @@ final class ExactValues extends ValueDeserializerModifier {
             if (Number.class.isAssignableFrom(type)) {
                 return readNumber(parser, context);
             }
-            if (parser.currentToken().isNumeric()) {
+            boolean isNumber = parser.currentToken().isNumeric();
+            Object time = readTime(parser, context);
+            // In a zone west of UTC, the string 9999-12-31T23:59:59 for "never" is a few hours beyond the limit.
+            long tolerance = isNumber ? 0 : -ZoneOffset.MIN.getTotalSeconds();
+            if (Math.abs(secondsOf(time)) >= END_OF_YEAR_9999.longValue() + tolerance) {
+                // Jackson reads the numbers of a Date and a Calendar as milliseconds anyway.
+                boolean isReadAsSeconds = isNumber && TIMES.containsKey(type) && time instanceof Temporal;
+                throw new TimeOutOfRangeException(parser, type, isReadAsSeconds);
+            }
+            return time;
+        }
+
+        private Object readTime(JsonParser parser, DeserializationContext context) {
+            boolean mayGuess = TIMES.containsKey(type) || type == LocalDate.class;
+            if (mayGuess && parser.currentToken().isNumeric()) {
                 return readNumericTime(parser, context);
             }
-            if (parser.hasToken(JsonToken.VALUE_STRING)) {
+            if (mayGuess && parser.hasToken(JsonToken.VALUE_STRING)) {
                 return readTimeString(parser, context);
             }
             return super.deserialize(parser, context);
@@ -179,7 +233,9 @@ final class ExactValues extends ValueDeserializerModifier {
 
         private Instant readEpoch(JsonParser parser) {
             BigDecimal seconds = parser.getDecimalValue().movePointLeft(unit == PayloadStyle.Unit.MILLISECONDS ? 3 : 0);
-            require(seconds.abs().compareTo(END_OF_YEAR_9999) < 0, parser);
+            if (seconds.abs().compareTo(END_OF_YEAR_9999) >= 0) {
+                throw new TimeOutOfRangeException(parser, type, unit == PayloadStyle.Unit.SECONDS);
+            }
             long nanos = seconds.remainder(BigDecimal.ONE).movePointRight(9).longValue();
             return Instant.ofEpochSecond(seconds.longValue(), nanos);
         }

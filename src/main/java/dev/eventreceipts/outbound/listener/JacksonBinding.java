@@ -215,6 +215,8 @@ final class JacksonBinding implements Binding {
             at.location().reportMissing();
         } else if (at.json().isNull()) {
             at.location().reportNull();
+        } else if (failure instanceof ExactValues.TimeOutOfRangeException outOfRange) {
+            at.location().reportInvalid(outOfRange.expectation);
         } else if (failure instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null) {
             at.location().reportInvalid("a valid " + mismatch.getTargetType().getSimpleName());
         } else {

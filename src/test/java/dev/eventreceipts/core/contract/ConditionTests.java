@@ -66,8 +66,8 @@ class ConditionTests {
             /a/b!=x  | {"a":{}}          | rejected
             /a/b=x   | {"a":"id"}        | rejected
             /a/b=x   | {"a":{"b":{}}}    | rejected
-            /a/b=x   | {"a":null}        | filtered
-            /a/b=x   | {"a":{"b":null}}  | filtered
+            /a/b?=x  | {"a":null}        | filtered
+            /a/b?=x  | {"a":{"b":null}}  | filtered
             /a/b?=x  | {}                | filtered
             /a/b?=x  | {"a":"id"}        | filtered
             /a/b?=x  | {"a":"{}"}        | rejected
@@ -92,6 +92,33 @@ class ConditionTests {
                 assertThat(rejected.violations().get(0).detail()).contains(when);
             }
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            /a=x        | { field: a, type: string }                       | {"a":null,"b":"x"} | invalid-data-a
+            /a/b=x      | { field: a, type: object }                       | {"a":null}         | invalid-data-a
+            /a!=x       | { field: a, type: string }                       | {"a":null}         | invalid-data-a
+            /a?=x       | { field: a, type: string }                       | {"a":null}         | filtered
+            /a=*        | { field: a, type: string }                       | {"a":null}         | filtered
+            /a=x, /b=y  | { field: a, type: string }                       | {"a":null,"b":"x"} | filtered
+            /a=x        | { field: a, type: string, default: null }        | {"a":null}         | filtered
+            /a=x        | { field: a, type: string, default: x }           | {"a":null}         | filtered
+            /a=x        | { field: a, type: string, other-pointers: [/b] } | {"a":null,"b":"x"} | passes
+            /a=x        | ``                                               | {"a":null}         | filtered
+            /a/b=x      | { field: a, type: object }                       | {"a":{"b":null}}   | filtered
+            /a/b=x      | { field: b, type: string, pointer: /a/b }        | {"a":null}         | filtered
+            """)
+    void nullFiltersUnlessItIsARequiredField(String when, String field, String data, String expected) {
+        assertThat(describe(verdict(when, field, data))).isEqualTo(expected);
+    }
+
+    @Test
+    void rejectionOfANullNamesTheQuestionMark() {
+        var rejected = (Verdict.Rejected) verdict("/status=paid", STATUS, "{\"status\":null}");
+
+        assertThat(rejected.violations().get(0).detail())
+                .contains("this required field is null", "Write /status?=paid");
     }
 
     @Test

@@ -309,8 +309,8 @@ class VerdictTests {
             /status=paid                | 1 | {"status":"void","mode":7}                 | filtered
             /mode!=test                 | 1 | {"status":"paid","meta":{"mode":"test"}}   | filtered
             /meta/mode=live             | 1 | {"status":"paid"}                          | accepted
-            /status=paid                | 1 | {"status":null}                            | filtered
-            /status=paid                | 2 | {"state":null}                             | filtered
+            /status=paid                | 1 | {"status":null}                            | invalid-data-status
+            /status=paid                | 2 | {"state":null}                             | invalid-data-status
             /mode=live                  | 1 | {"status":"paid","mode":null}              | filtered
             /status=paid                | 1 | {"state":"paid"}                           | missing-data-status
             /status=paid                | 1 | {"status":7}                               | invalid-data-status

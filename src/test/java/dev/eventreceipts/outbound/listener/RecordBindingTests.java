@@ -169,7 +169,7 @@ class RecordBindingTests {
             time   | "2026-01-01T00:00:00" | a valid Instant
             time   | "2026-01-01 00:00:00 CST" | a valid Instant
             time   | "1767225600"          | a valid Instant
-            time   | 1767225600000         | a valid Instant
+            time   | 1767225600000         | a time up to the year 9999. If the number is in milliseconds, annotate it with @JsonFormat(shape = NUMBER, without = READ_DATE_TIMESTAMPS_AS_NANOSECONDS)
             status | "open"                | a valid Status
             status | "Paid"                | a valid Status
             list   | 1                     | an array or null
