@@ -49,7 +49,7 @@ record IncidentCause(String reason, String consumer, String type, String schemaV
 
     /**
      * Returns a filter for all rejections of the incident. Unlike {@link #filter}, it includes other event types if
-     * they share the incident, as they do when a schema version is not accepted.
+     * they share the incident, as they do when a field is missing.
      */
     RejectionFilter wholeIncident() {
         String onlyType = toRejectionCause().sharesIncidentWithOtherTypes() ? null : type;

@@ -83,7 +83,7 @@ class IncidentDiagnosis {
             return;
         }
         model.addAttribute("ids", events.findIds(cause))
-                .addAttribute("hasAllIds", group.count() <= IncidentEventSampler.MAX_IDS)
+                .addAttribute("maxIds", IncidentEventSampler.MAX_IDS)
                 .addAttribute("isBatch", events.isBatch(newest.get(0)));
         ValidEvent event =
                 isConflict ? null : events.readEvent(cause, newest.get(0)).orElse(null);
@@ -120,10 +120,12 @@ class IncidentDiagnosis {
                 ? rejected.violations()
                 : List.of(newest.firstViolation());
         Violation why = violations.get(0);
+        boolean byCondition = contract.isCausedByCondition(why, event);
         boolean byProducer = List.of(Reason.MISSING_DATA_FIELD, Reason.INVALID_DATA_FIELD, Reason.MISSING_KEY)
                         .contains(why.reason())
+                && !byCondition
                 && !incidents.isProvider(cause.producer());
-        model.addAttribute("why", why).addAttribute("byProducer", byProducer);
+        model.addAttribute("why", why).addAttribute("byProducer", byProducer).addAttribute("byCondition", byCondition);
         comparison.describe(contract, event, violations, model);
         if (why.reason() == Reason.DATA_VIOLATES_SCHEMA && !why.name().isEmpty()) {
             model.addAttribute("schemaFile", why.name());

@@ -55,9 +55,9 @@ class IncidentEventSampler {
         return reader.splitBatch(rejection.delivery()).size() > 1;
     }
 
-    /** The ids of the oldest rejected events. Events without an id are left out. */
+    /** The ids of the incident's oldest rejected events. Events without an id are left out. */
     List<String> findIds(IncidentCause cause) {
-        return rejections.search().where(cause.filter().openRejections()).oldestFirst().stream()
+        return rejections.search().where(cause.wholeIncident().openRejections()).oldestFirst().stream()
                 .limit(MAX_IDS)
                 .flatMap(rejection ->
                         Stream.ofNullable(rejection.event().abbreviated().id()))

@@ -165,10 +165,11 @@ class ConsoleIntegrationTests {
     @ParameterizedTest
     @CsvSource({"20, Their ids:, 20", "201, The first 200 ids:, 200"})
     void textForTheProducerNamesTheEvents(int count, String introduction, int named) throws IOException {
-        String type = "trip.lost" + count;
+        String type = "lost" + count;
+        deploy(type, CONTRACT.formatted(type, type, 1));
         deliverAll(type, count, n -> "{\"schemaVersion\":1}");
         try (WebClient browser = browser()) {
-            HtmlPage page = incident(browser, type, "missing-data-status", "trips@1", 1);
+            HtmlPage page = incident(browser, type, "missing-data-status", type, 1);
             String text = texts(page, "pre.wrap").get(0);
 
             assertThat(text).startsWith(count + " of your events were rejected").contains(introduction);
@@ -399,7 +400,7 @@ class ConsoleIntegrationTests {
         try (WebClient browser = browser()) {
             await().untilAsserted(() -> {
                 HtmlPage incident = open(browser, "/console")
-                        .getAnchorByText("orders@1 cannot find the field status in " + ReceiverClient.TYPE)
+                        .getAnchorByText("orders@1 cannot find the field status in events")
                         .click();
                 assertThat(incident.asNormalizedText()).contains("rejected again missing-data-status");
                 assertThat(incident.querySelectorAll("h2.bad"))
@@ -407,6 +408,71 @@ class ConsoleIntegrationTests {
                         .containsExactly("Replay finished: 0 of 1 events accepted");
             });
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            absent  | {"schemaVersion":1}           | absent cannot find the field size in events
+            invalid | {"schemaVersion":1,"size":1} | invalid does not accept the value of size in events
+            """)
+    void oneMistakeInSeveralTypesIsOneIncidentThatOneReplayCloses(String consumer, String data, String title)
+            throws IOException {
+        String contract = "{ id: %1$s, types: ['%1$s.*'], reads: [%2$s] }";
+        deploy(consumer, contract.formatted(consumer, "{ field: size, type: string }"));
+        for (String type : "b,b,a,c,d,e,f,g,h,i,j,k".split(",")) {
+            receiver.post(
+                    "/shop/events",
+                    EventBuilder.order().type(consumer + "." + type).headers(),
+                    data);
+        }
+        assertThat(receiver.get("/shop/incidents")
+                        .items()
+                        .valueStream()
+                        .map(each -> each.path("title").asString()))
+                .filteredOn(each -> each.startsWith(consumer))
+                .containsExactly(title);
+        try (WebClient browser = browser()) {
+            HtmlPage incident = open(browser, "/console").getAnchorByText(title).click();
+            incident = incident.getAnchorByText(consumer + ".b (2)").click();
+            assertThat(incident.querySelector(".facts").asNormalizedText()).contains(consumer + ".b");
+
+            assertThat(incident.asNormalizedText())
+                    .contains("It also covers 1 rarer type.", "12 of your events were rejected");
+
+            deploy(consumer, contract.formatted(consumer, ""));
+            button((HtmlPage) incident.refresh(), "Replay 12 events").click();
+        }
+        await().untilAsserted(
+                        () -> assertThat(receiver.get("/shop/incidents").text()).doesNotContain(title));
+        assertThat(receiver.get("/shop/receipts?consumer=" + consumer).items()).hasSize(12);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            omitted | {"schemaVersion":1,"size":"L"}                | Change the consumer
+            nulled  | {"schemaVersion":1,"size":null,"app":"shop"} | Change the consumer
+            wrong   | {"schemaVersion":1,"size":5,"app":"shop"}    | Ask the producer to correct the events
+            """)
+    void rejectionByAConditionAdvisesChangingTheConsumer(String consumer, String data, String advice)
+            throws IOException {
+        deploy(
+                consumer,
+                "{ id: %1$s, types: [%1$s], when: [/app=shop, /size=L], reads: [{ field: size, type: string }] }"
+                        .formatted(consumer));
+        String rejection = receiver.post(
+                        "/shop/events", EventBuilder.order().type(consumer).headers(), data)
+                .at("/rejection");
+
+        try (WebClient browser = browser()) {
+            HtmlPage incident = open(browser, "/console")
+                    .<HtmlAnchor>getFirstByXPath(
+                            "//a[starts-with(normalize-space(), '%s ')][contains(@href, '/incidents/')]"
+                                    .formatted(consumer))
+                    .click();
+
+            assertThat(incident.getElementById("answer").asNormalizedText()).isEqualTo(advice);
+        }
+        receiver.postJson(rejection + "/dismiss", "{\"reason\":\"test\"}");
     }
 
     @Test
@@ -844,7 +910,7 @@ class ConsoleIntegrationTests {
             for (var mistake : Map.of(
                             "The attribute time is invalid in " + ReceiverClient.TYPE,
                             "time was 2026-12-24 18:36",
-                            "orders@1 does not accept the value of status in " + ReceiverClient.TYPE,
+                            "orders@1 does not accept the value of status in events",
                             "status was 17",
                             "The CloudEvents version of a is not supported",
                             "specversion was 0.3")

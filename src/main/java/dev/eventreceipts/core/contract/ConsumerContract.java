@@ -90,6 +90,12 @@ public record ConsumerContract(
         return new ContractEvaluator(this, event).findIncompatibility();
     }
 
+    /** Whether a violation in this contract's verdict on an event comes from one of its {@code when} conditions. */
+    public boolean isCausedByCondition(Violation violation, ValidEvent event) {
+        return !(new ContractEvaluator(this, event).evaluateWithoutConditions() instanceof Verdict.Rejected without
+                && without.violations().contains(violation));
+    }
+
     /** The value by which this contract orders an event; empty if it has no order, or does not read the event. */
     public Optional<String> findKey(ValidEvent event) {
         if (order != null && verdict(event) instanceof Verdict.Accepted accepted) {

@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.rejection;
 
 import dev.eventreceipts.core.cloudevent.Reason;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 
@@ -12,6 +13,12 @@ public record RejectionCause(
         @Nullable String schemaVersion,
         @Nullable String type) {
 
+    private static final Set<Reason> SHARED_BY_TYPES = Set.of(
+            Reason.SCHEMA_VERSION_NOT_ACCEPTED,
+            Reason.MISSING_DATA_FIELD,
+            Reason.INVALID_DATA_FIELD,
+            Reason.MISSING_KEY);
+
     public RejectionCause {
         consumer = nullIfEmpty(consumer);
         producer = nullIfEmpty(producer);
@@ -21,10 +28,11 @@ public record RejectionCause(
 
     /**
      * Whether rejections of other event types belong to the same incident. That is so for a schema version that the
-     * consumer does not accept, because one new version usually affects many types.
+     * consumer does not accept, and for a missing or invalid field or key, because one such change usually affects many
+     * types.
      */
     public boolean sharesIncidentWithOtherTypes() {
-        return reason.equals(Reason.SCHEMA_VERSION_NOT_ACCEPTED.code());
+        return SHARED_BY_TYPES.contains(Reason.fromCode(reason));
     }
 
     /**

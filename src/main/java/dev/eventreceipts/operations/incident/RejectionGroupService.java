@@ -309,11 +309,12 @@ public class RejectionGroupService implements IncidentDetector {
         String consumer = cause.consumer();
         String name = Reason.nameIn(cause.reason());
         String fromProducer = cause.producer() == null ? "" : " from " + cause.producer();
-        String events = Objects.toString(cause.type(), "events") + fromProducer;
+        String type = cause.sharesIncidentWithOtherTypes() ? null : cause.type();
+        String events = Objects.toString(type, "events") + fromProducer;
         return switch (Reason.fromCode(cause.reason())) {
             case SCHEMA_VERSION_NOT_ACCEPTED ->
                 cause.schemaVersion() == null
-                        ? consumer + " does not accept events" + fromProducer + " without a schema version"
+                        ? consumer + " does not accept " + events + " without a schema version"
                         : consumer + " does not accept schema version " + cause.schemaVersion() + fromProducer;
             case TYPE_NOT_IN_CONTRACT -> "No consumer subscribes to " + events;
             case DATASCHEMA_MISMATCH -> consumer + " does not accept the dataschema of " + events;

@@ -253,8 +253,7 @@ class NotificationIntegrationTests {
 
         eventually(() ->
                 assertThat(messagesAbout("files cannot find the field bucket")).hasSize(2));
-        assertThat(messagesAbout("files cannot find the field bucket"))
-                .allMatch(text -> text.contains("in Object Created from ci"));
+        assertThat(messagesAbout("files cannot find the field bucket").get(0)).contains("of type Object Created");
     }
 
     @Test
@@ -262,12 +261,14 @@ class NotificationIntegrationTests {
         send("nobody.wants.this");
         List<Response> rejected =
                 List.of(send("builds.<!channel> ada@example.com"), send("builds.<!channel> ada@example.com"));
-        eventually(() -> assertThat(messagesAbout("builds cannot find the field branch in (not shown) from ci"))
-                .hasSize(1));
+        eventually(() -> assertThat(messagesAbout("builds cannot find the field branch in events from ci"))
+                .singleElement()
+                .asString()
+                .contains("of type (not shown)"));
 
         rejected.forEach(NotificationIntegrationTests::dismiss);
 
-        eventually(() -> assertThat(messagesAbout("builds cannot find the field branch in (not shown)"))
+        eventually(() -> assertThat(messagesAbout("builds cannot find the field branch in events"))
                 .hasSize(2)
                 .last()
                 .asString()
