@@ -136,7 +136,7 @@ public final class CloudEventReader {
             if (event.attributes().isEmpty()) {
                 boolean isInProcess = delivery.producer() != null && inProcessProducers.contains(delivery.producer());
                 String advice = delivery.recordKey() == null && !isInProcess
-                        ? "This request is not a CloudEvent. For plain JSON, replace /events in the URL with /webhooks/<producer>, and give that producer a webhook definition."
+                        ? "No header that begins with ce- has arrived, so this request is not a CloudEvent. Spring's RestClient drops those headers unless it has bufferContent. For plain JSON, replace /events in the URL with /webhooks/<producer>, and give that producer a webhook definition."
                         : "This message is not a CloudEvent. To read plain JSON, give its producer a webhook definition.";
                 return addAdvice(readSingle(event, delivery), advice);
             }

@@ -24,10 +24,13 @@ import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.interceptor.TransactionAttribute;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
@@ -48,15 +51,57 @@ final class HandlerTransactionFactory {
     private final PoolShare share;
     private final HandlerExecution.ThreadSettings threads;
 
-    /** @param hasSeveralConsumers whether more than one consumer uses the pool */
+    /**
+     * @param hasSeveralConsumers whether more than one consumer uses the pool
+     * @throws InvalidSetupException if no transaction manager is primary. Even {@code NOT_SUPPORTED} needs one
+     */
     HandlerTransactionFactory(
             Host host, DataSource database, BooleanSupplier hasSeveralConsumers, boolean allowsInterrupts) {
         this.application = host.context();
         this.database = database;
-        this.manager = application.getBean(PlatformTransactionManager.class);
+        this.manager = application
+                .getBeanProvider(PlatformTransactionManager.class)
+                .getIfUnique(() -> {
+                    throw wrongManager("none of them is primary");
+                });
         this.poolSize = findPoolSize();
         this.share = new PoolShare(poolSize, hasSeveralConsumers);
         this.threads = new HandlerExecution.ThreadSettings(application.getClassLoader(), allowsInterrupts);
+    }
+
+    /**
+     * Checks in an empty transaction that the primary transaction manager can confirm messages. Kafka's manager cannot,
+     * and it replaces the database's if {@code spring.kafka.producer.transaction-id-prefix} is set.
+     *
+     * @throws InvalidSetupException if its transactions lack the receiver's database
+     */
+    void checkManager() {
+        String primary = "the primary one, " + ClassUtils.getShortName(ClassUtils.getUserClass(manager));
+        try {
+            if (new TransactionTemplate(manager).execute(this::hasDatabase)) {
+                return;
+            }
+        } catch (RuntimeException e) {
+            // With Hibernate's tenants, a transaction can begin only after the EventInterceptor has chosen one.
+            if (database.equals(findDataSource(manager))) {
+                return;
+            }
+            throw wrongManager(
+                    "%s, is not known to manage the primary DataSource, and fails with %s".formatted(primary, e));
+        }
+        throw wrongManager(primary + ", does not manage the primary DataSource");
+    }
+
+    private boolean hasDatabase(TransactionStatus emptyTransaction) {
+        emptyTransaction.setRollbackOnly();
+        return TransactionSynchronizationManager.hasResource(database);
+    }
+
+    private InvalidSetupException wrongManager(String problem) {
+        return new InvalidSetupException(
+                "Listeners and handlers need a transaction of the database. The application has the transaction managers %s, but %s."
+                        .formatted(List.of(application.getBeanNamesForType(PlatformTransactionManager.class)), problem),
+                "Declare the database's manager as a @Primary bean named transactionManager: a JpaTransactionManager if you use JPA, and otherwise a JdbcTransactionManager.");
     }
 
     PoolShare share() {

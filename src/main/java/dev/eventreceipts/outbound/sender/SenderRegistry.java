@@ -105,6 +105,9 @@ class SenderRegistry implements Sender.Source, AutoCloseable {
                     limitedByPool.add(target);
                 }
             }
+            if (byTarget.values().stream().anyMatch(Sender::confirmsInOwnTransaction)) {
+                transactions.checkManager();
+            }
             transactions.warnAboutLimits(limitedByPool);
         }
     }

@@ -157,7 +157,9 @@ class BrokerIntegrationTests {
         ReceiverClient shop = running.client().as("Bearer shop-token");
 
         assertThat(shop.postJson("/events", alert).at("/detail"))
-                .contains("replace /events in the URL with /webhooks/<producer>");
+                .containsSubsequence(
+                        "No header that begins with ce- has arrived",
+                        "replace /events in the URL with /webhooks/<producer>");
         assertThat(running.client()
                         .as("Bearer alerts-token")
                         .postJson("/events", alert)

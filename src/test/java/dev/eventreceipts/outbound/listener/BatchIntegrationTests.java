@@ -255,7 +255,8 @@ class BatchIntegrationTests {
         patiently()
                 .untilAsserted(() -> assertThat(
                                 shared.operator().get("/messages").text())
-                        .contains("your code caught an exception of a @Transactional method", "or do not catch it."));
+                        .contains("your code caught an exception of a @Transactional method", "Let the exception pass")
+                        .doesNotContain("noRollbackFor"));
         assertThat(booked(shared)).isEmpty();
     }
 

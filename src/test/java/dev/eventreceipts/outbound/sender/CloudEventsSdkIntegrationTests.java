@@ -2,6 +2,7 @@ package dev.eventreceipts.outbound.sender;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
@@ -13,6 +14,7 @@ import io.cloudevents.core.builder.CloudEventBuilder;
 import io.cloudevents.core.message.Encoding;
 import io.cloudevents.http.HttpMessageFactory;
 import io.cloudevents.jackson.JsonFormat;
+import io.cloudevents.spring.mvc.CloudEventHttpMessageConverter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,11 +28,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.client.RestClient;
 
 /** The CloudEvents SDK for Java sends events in both modes, and reads what the targets get. */
 class CloudEventsSdkIntegrationTests {
@@ -119,6 +124,33 @@ class CloudEventsSdkIntegrationTests {
         assertThat(read.getSource()).hasToString("urn:shop");
         assertThat(read.getDataContentType()).isEqualTo(contentType);
         assertThat(read.getData().toBytes()).isEqualTo(envelope);
+    }
+
+    @Test
+    void restClientSendsItsHeadersOnlyIfItBuffersTheBody() {
+        CloudEvent event =
+                newEvent().withData("application/json", "{}".getBytes(UTF_8)).build();
+        RestClient.Builder builder = RestClient.builder().baseUrl("http://localhost:" + running.port());
+        RestClient unbuffered = builder.clone()
+                .configureMessageConverters(
+                        converters -> converters.addCustomConverter(new CloudEventHttpMessageConverter()))
+                .build();
+
+        RestClient shop = builder.configureMessageConverters(
+                        converters -> converters.addCustomConverter(new CloudEventHttpMessageConverter()))
+                .bufferContent((uri, method) -> true)
+                .build();
+
+        assertThatThrownBy(() ->
+                        unbuffered.post().uri("/events").body(event).retrieve().toBodilessEntity())
+                .hasMessageContainingAll("400", "No header that begins with ce- has arrived", "bufferContent");
+        assertThat(shop.post()
+                        .uri("/events")
+                        .body(event)
+                        .retrieve()
+                        .toBodilessEntity()
+                        .getStatusCode())
+                .isEqualTo(HttpStatus.CREATED);
     }
 
     private static CloudEventBuilder newEvent() {

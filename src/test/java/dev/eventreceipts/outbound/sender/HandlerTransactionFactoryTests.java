@@ -278,6 +278,23 @@ class HandlerTransactionFactoryTests {
         assertThat(log).contains("it writes to the default database").doesNotContain("transaction manager archive");
     }
 
+    /** Hibernate with tenants cannot begin a transaction before the interceptor has run. */
+    @Test
+    void managerOfTheDatabaseIsAcceptedEvenIfItCannotBeginAtStartup() {
+        assertThatNoException().isThrownBy(start(new DriverManagerDataSource("jdbc:unknown:"))::checkManager);
+    }
+
+    @Test
+    void managerOfAnotherDatabaseIsRejected() {
+        start(new DriverManagerDataSource("jdbc:h2:mem:other"));
+        var transactions =
+                new HandlerTransactionFactory(new Host(application), new DriverManagerDataSource(), () -> false, true);
+
+        assertThatThrownBy(transactions::checkManager)
+                .isInstanceOf(InvalidSetupException.class)
+                .hasMessageContainingAll("[primary, archive]", "does not manage the primary DataSource");
+    }
+
     private void check(Class<?> type) {
         Object proxy = new ProxyFactory(BeanUtils.instantiateClass(type)).getProxy();
         start(new DriverManagerDataSource())
