@@ -33,7 +33,7 @@ final class HandlerFailureClassifier {
      * {@code noRollbackFor}, with which a {@code @Retryable} service would commit the writes of its failed call too.
      */
     private static final String CAUGHT_ROLLBACK =
-            "UnexpectedRollbackException: your code caught an exception of a @Transactional method, which had marked the whole transaction rollback-only. Let the exception pass, without catching or retrying it. The event is then retried in a new transaction.";
+            "UnexpectedRollbackException: your code caught an exception of a @Transactional method, perhaps through @Retryable. That exception had marked the whole transaction rollback-only. Let the exception pass, without catching or retrying it. The event is then retried in a new transaction.";
 
     /** The classes of SQL states for a lost connection, a rollback, exhausted resources, a lock and a cancellation. */
     private static final Pattern TRANSIENT_SQL_STATE = Pattern.compile("08|40|53|55P03|57");

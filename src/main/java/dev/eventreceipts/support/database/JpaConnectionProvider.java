@@ -9,7 +9,7 @@ import org.hibernate.service.UnknownUnwrapTypeException;
 /**
  * Gives the receiver's Hibernate connections with a {@link NetworkTimeout}, in a transaction and outside one. The
  * {@code DataSource} is not wrapped for that, because Spring would treat a wrapper as another resource of a
- * transaction.
+ * transaction. Hibernate's own provider is not extended, because its name differs between the supported versions.
  */
 @SuppressWarnings("serial")
 public final class JpaConnectionProvider implements ConnectionProvider {
