@@ -1,5 +1,6 @@
 package dev.eventreceipts.console;
 
+import dev.eventreceipts.support.query.InvalidPagingException;
 import dev.eventreceipts.support.web.ProblemException;
 import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.http.HttpServletRequest;
@@ -51,8 +52,12 @@ class ErrorPages implements HandlerExceptionResolver, HandlerInterceptor, WebMvc
             boolean hasNoEndpoint = !(handler instanceof HandlerMethod);
             return hasNoEndpoint && e instanceof ErrorResponse error ? page(error.getStatusCode()) : null;
         }
-        if (NestedExceptionUtils.getMostSpecificCause(e) instanceof ProblemException problem) {
+        Throwable cause = NestedExceptionUtils.getMostSpecificCause(e);
+        if (cause instanceof ProblemException problem) {
             return page(problem.getStatusCode(), problem.getBody().getDetail());
+        }
+        if (cause instanceof InvalidPagingException) {
+            return page(HttpStatus.BAD_REQUEST, cause.getMessage());
         }
         if (e instanceof MethodArgumentTypeMismatchException mismatch
                 && mismatch.getParameter().hasParameterAnnotation(PathVariable.class)) {

@@ -1,7 +1,7 @@
 package dev.eventreceipts.console;
 
-import dev.eventreceipts.support.web.Page;
-import dev.eventreceipts.support.web.Paging;
+import dev.eventreceipts.support.query.Page;
+import dev.eventreceipts.support.query.Paging;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.OutputStreamWriter;

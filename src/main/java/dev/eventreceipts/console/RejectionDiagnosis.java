@@ -17,7 +17,7 @@ import dev.eventreceipts.inbound.delivery.ValidationService;
 import dev.eventreceipts.operations.replay.DryRun;
 import dev.eventreceipts.operations.replay.DryRunService;
 import dev.eventreceipts.operations.search.EventHistoryService;
-import dev.eventreceipts.support.web.Sized;
+import dev.eventreceipts.support.query.Sized;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;

@@ -3,8 +3,8 @@ package dev.eventreceipts.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import dev.eventreceipts.support.web.Page;
-import dev.eventreceipts.support.web.Position;
+import dev.eventreceipts.support.query.Page;
+import dev.eventreceipts.support.query.Position;
 import jakarta.servlet.ServletOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -3,7 +3,7 @@ package dev.eventreceipts.core.ledger;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.Resolution;
-import dev.eventreceipts.support.web.Conditions;
+import dev.eventreceipts.support.query.Conditions;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.util.List;

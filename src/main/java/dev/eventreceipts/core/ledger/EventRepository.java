@@ -1,7 +1,7 @@
 package dev.eventreceipts.core.ledger;
 
-import dev.eventreceipts.support.web.Position;
-import dev.eventreceipts.support.web.Search;
+import dev.eventreceipts.support.query.Position;
+import dev.eventreceipts.support.query.Search;
 import java.util.UUID;
 import org.springframework.data.jpa.repository.JpaSpecificationExecutor;
 import org.springframework.data.repository.Repository;

@@ -5,7 +5,7 @@ import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.Rows;
 import dev.eventreceipts.support.database.SqlWriter;
-import dev.eventreceipts.support.web.Sized;
+import dev.eventreceipts.support.query.Sized;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;

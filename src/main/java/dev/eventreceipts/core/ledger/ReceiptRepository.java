@@ -1,8 +1,8 @@
 package dev.eventreceipts.core.ledger;
 
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
-import dev.eventreceipts.support.web.Position;
-import dev.eventreceipts.support.web.Search;
+import dev.eventreceipts.support.query.Position;
+import dev.eventreceipts.support.query.Search;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package dev.eventreceipts.core.ledger;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.support.database.SqlValues;
-import dev.eventreceipts.support.web.Sized;
+import dev.eventreceipts.support.query.Sized;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;

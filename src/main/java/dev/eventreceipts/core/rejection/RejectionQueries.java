@@ -2,8 +2,8 @@ package dev.eventreceipts.core.rejection;
 
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.Reason;
-import dev.eventreceipts.support.web.CappedCount;
-import dev.eventreceipts.support.web.Slice;
+import dev.eventreceipts.support.query.CappedCount;
+import dev.eventreceipts.support.query.Slice;
 import jakarta.persistence.EntityManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;

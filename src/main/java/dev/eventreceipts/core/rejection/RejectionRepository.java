@@ -1,7 +1,7 @@
 package dev.eventreceipts.core.rejection;
 
-import dev.eventreceipts.support.web.Position;
-import dev.eventreceipts.support.web.Search;
+import dev.eventreceipts.support.query.Position;
+import dev.eventreceipts.support.query.Search;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.UUID;

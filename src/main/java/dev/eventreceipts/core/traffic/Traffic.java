@@ -1,8 +1,8 @@
 package dev.eventreceipts.core.traffic;
 
 import dev.eventreceipts.core.cloudevent.Ids;
-import dev.eventreceipts.support.web.Position;
-import dev.eventreceipts.support.web.TextFilter;
+import dev.eventreceipts.support.query.Position;
+import dev.eventreceipts.support.query.TextFilter;
 import java.sql.Array;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -4,7 +4,7 @@ import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.core.traffic.Traffic.Row;
-import dev.eventreceipts.support.web.Position;
+import dev.eventreceipts.support.query.Position;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package dev.eventreceipts.operations.incident;
 
+import dev.eventreceipts.support.query.OffsetPaging;
+import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.security.CurrentOperator;
-import dev.eventreceipts.support.web.OffsetPaging;
-import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.ProblemType;
 import java.time.Instant;
 import java.util.UUID;

@@ -5,7 +5,7 @@ import dev.eventreceipts.core.revision.Removal;
 import dev.eventreceipts.outbound.outbox.Cause;
 import dev.eventreceipts.outbound.outbox.MessageView;
 import dev.eventreceipts.outbound.outbox.OutcomeCounts;
-import dev.eventreceipts.support.web.CappedCount;
+import dev.eventreceipts.support.query.CappedCount;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.eventreceipts.operations.message;
 
 import dev.eventreceipts.outbound.outbox.MessageView;
-import dev.eventreceipts.support.web.CappedCount;
+import dev.eventreceipts.support.query.CappedCount;
 
 /**
  * A key in strict order that is blocked: the message that must be delivered next (the <em>head</em>) has failed, so the

@@ -14,7 +14,7 @@ import dev.eventreceipts.outbound.outbox.PauseService;
 import dev.eventreceipts.outbound.worker.CircuitBreaker;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
-import dev.eventreceipts.support.web.CappedCount;
+import dev.eventreceipts.support.query.CappedCount;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

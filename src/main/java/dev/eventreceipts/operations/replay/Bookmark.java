@@ -1,9 +1,9 @@
 package dev.eventreceipts.operations.replay;
 
-import dev.eventreceipts.support.web.Page;
-import dev.eventreceipts.support.web.Paging;
-import dev.eventreceipts.support.web.Position;
-import dev.eventreceipts.support.web.Search;
+import dev.eventreceipts.support.query.Page;
+import dev.eventreceipts.support.query.Paging;
+import dev.eventreceipts.support.query.Position;
+import dev.eventreceipts.support.query.Search;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -26,7 +26,7 @@ import dev.eventreceipts.core.rejection.RejectionStore;
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.core.revision.SubscriptionGap;
 import dev.eventreceipts.operations.replay.StoredEventReader.MergedPage;
-import dev.eventreceipts.support.web.Conditions;
+import dev.eventreceipts.support.query.Conditions;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;

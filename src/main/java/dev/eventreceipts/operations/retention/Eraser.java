@@ -21,7 +21,7 @@ import dev.eventreceipts.support.audit.AuditRetention;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.FreeTexts;
 import dev.eventreceipts.support.job.JobRetention;
-import dev.eventreceipts.support.web.CappedCount;
+import dev.eventreceipts.support.query.CappedCount;
 import jakarta.persistence.EntityManager;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.eventreceipts.operations.retention;
 
 import dev.eventreceipts.Erasure;
+import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.security.CurrentOperator;
-import dev.eventreceipts.support.web.Page;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Operation;

@@ -8,7 +8,7 @@ import dev.eventreceipts.outbound.outbox.MessageRetention;
 import dev.eventreceipts.support.audit.AuditRetention;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.job.JobRetention;
-import dev.eventreceipts.support.web.Position;
+import dev.eventreceipts.support.query.Position;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -6,7 +6,7 @@ import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.Resolution;
-import dev.eventreceipts.support.web.Position;
+import dev.eventreceipts.support.query.Position;
 import java.util.Comparator;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -12,7 +12,7 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.core.traffic.Traffic.Row;
-import dev.eventreceipts.support.web.TextFilter;
+import dev.eventreceipts.support.query.TextFilter;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.util.ArrayList;

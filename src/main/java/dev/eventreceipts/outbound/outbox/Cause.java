@@ -3,7 +3,7 @@ package dev.eventreceipts.outbound.outbox;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
-import dev.eventreceipts.support.web.CappedCount;
+import dev.eventreceipts.support.query.CappedCount;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.util.Collection;

@@ -1,9 +1,9 @@
 package dev.eventreceipts.outbound.outbox;
 
-import static dev.eventreceipts.support.web.CappedCount.ZERO;
+import static dev.eventreceipts.support.query.CappedCount.ZERO;
 
 import dev.eventreceipts.core.ledger.EventOutcome;
-import dev.eventreceipts.support.web.CappedCount;
+import dev.eventreceipts.support.query.CappedCount;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.support.web.CappedCount;
+import dev.eventreceipts.support.query.CappedCount;
 import java.util.Map;
 
 /**

@@ -1,9 +1,9 @@
 package dev.eventreceipts.support.audit;
 
-import dev.eventreceipts.support.web.Conditions;
+import dev.eventreceipts.support.query.Conditions;
+import dev.eventreceipts.support.query.Page;
+import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.web.Links;
-import dev.eventreceipts.support.web.Page;
-import dev.eventreceipts.support.web.Paging;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;

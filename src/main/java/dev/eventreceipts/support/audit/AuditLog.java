@@ -1,7 +1,7 @@
 package dev.eventreceipts.support.audit;
 
-import dev.eventreceipts.support.web.Position;
-import dev.eventreceipts.support.web.Search;
+import dev.eventreceipts.support.query.Position;
+import dev.eventreceipts.support.query.Search;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.repository.JpaSpecificationExecutor;

@@ -2,7 +2,7 @@ package dev.eventreceipts.support.job;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.support.database.SqlValues;
-import dev.eventreceipts.support.web.Paging;
+import dev.eventreceipts.support.query.Paging;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;

@@ -1,6 +1,6 @@
 package dev.eventreceipts.support.job;
 
-import dev.eventreceipts.support.web.Paging;
+import dev.eventreceipts.support.query.Paging;
 
 /**
  * Implements one type of background job, such as a replay or an erasure. {@code JobRunner} finds all beans of this

@@ -1,6 +1,6 @@
 package dev.eventreceipts.support.job;
 
-import dev.eventreceipts.support.web.Page;
+import dev.eventreceipts.support.query.Page;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;

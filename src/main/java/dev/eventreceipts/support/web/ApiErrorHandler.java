@@ -1,5 +1,6 @@
 package dev.eventreceipts.support.web;
 
+import dev.eventreceipts.support.query.InvalidPagingException;
 import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
@@ -59,6 +60,11 @@ class ApiErrorHandler extends ResponseEntityExceptionHandler {
     @ExceptionHandler
     ResponseEntity<Object> problem(ProblemException e) {
         return response(e.getBody(), e.getHeaders());
+    }
+
+    @ExceptionHandler
+    ResponseEntity<Object> invalidPaging(InvalidPagingException e) {
+        return problem(new ProblemException(ProblemType.INVALID_PARAMETER, Objects.requireNonNull(e.getMessage())));
     }
 
     @ExceptionHandler({

@@ -1,4 +1,4 @@
-/** What all endpoints share: problem types, error responses, parameter validation, limits, paging and links. */
+/** What all endpoints share: problem types, error responses, parameter validation, limits and links. */
 @NullMarked
 package dev.eventreceipts.support.web;
 

@@ -6,7 +6,7 @@ import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.fixtures.OnPostgres;
 import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
-import dev.eventreceipts.support.web.Paging;
+import dev.eventreceipts.support.query.Paging;
 import java.lang.reflect.RecordComponent;
 import java.time.Instant;
 import java.util.HashMap;

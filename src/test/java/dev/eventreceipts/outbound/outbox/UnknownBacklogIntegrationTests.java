@@ -8,7 +8,7 @@ import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.support.database.Database;
-import dev.eventreceipts.support.web.CappedCount;
+import dev.eventreceipts.support.query.CappedCount;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,8 +2,8 @@ package dev.eventreceipts.support.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.support.web.Paging;
-import dev.eventreceipts.support.web.Position;
+import dev.eventreceipts.support.query.Paging;
+import dev.eventreceipts.support.query.Position;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package dev.eventreceipts.support.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
+import dev.eventreceipts.support.query.Paging;
 import java.net.URI;
 import java.time.Instant;
 import java.util.Map;

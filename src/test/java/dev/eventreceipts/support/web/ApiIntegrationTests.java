@@ -11,6 +11,7 @@ import dev.eventreceipts.fixtures.Project;
 import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.support.query.Page;
 import jakarta.persistence.Entity;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;

@@ -1,4 +1,4 @@
-package dev.eventreceipts.support.web;
+package dev.eventreceipts.support.query;
 
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.List;

@@ -1,4 +1,4 @@
-package dev.eventreceipts.support.web;
+package dev.eventreceipts.support.query;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,4 +1,4 @@
-package dev.eventreceipts.support.web;
+package dev.eventreceipts.support.query;
 
 import jakarta.persistence.criteria.Path;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.eventreceipts.support.web;
+package dev.eventreceipts.support.query;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.text.NumberFormat;

@@ -1,4 +1,4 @@
-package dev.eventreceipts.support.web;
+package dev.eventreceipts.support.query;
 
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.function.Predicate;
@@ -25,14 +25,15 @@ public record Paging(
     }
 
     static void checkLimit(@Nullable Integer limit) {
-        boolean isOutOfRange = limit != null && (limit < 1 || limit > MAX_LIMIT);
-        ProblemType.INVALID_PARAMETER.throwIf(isOutOfRange, "limit must be an integer from 1 to " + MAX_LIMIT + ".");
+        if (limit != null && (limit < 1 || limit > MAX_LIMIT)) {
+            throw new InvalidPagingException("limit must be an integer from 1 to " + MAX_LIMIT + ".");
+        }
     }
 
     static void checkCursor(@Nullable String cursor, Predicate<String> isWellFormed) {
-        ProblemType.INVALID_PARAMETER.throwIf(
-                cursor != null && !isWellFormed.test(cursor),
-                "cursor must be the value of next from the previous page.");
+        if (cursor != null && !isWellFormed.test(cursor)) {
+            throw new InvalidPagingException("cursor must be the value of next from the previous page.");
+        }
     }
 
     /** The first page, with at most this many items. */

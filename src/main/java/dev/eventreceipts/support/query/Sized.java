@@ -1,4 +1,4 @@
-package dev.eventreceipts.support.web;
+package dev.eventreceipts.support.query;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;

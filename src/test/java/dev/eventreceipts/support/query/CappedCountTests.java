@@ -1,4 +1,4 @@
-package dev.eventreceipts.support.web;
+package dev.eventreceipts.support.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
