@@ -1,6 +1,7 @@
 package dev.eventreceipts.test;
 
 import dev.eventreceipts.outbound.worker.AttemptEnded;
+import dev.eventreceipts.support.host.Deadline;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -44,9 +45,9 @@ final class AttemptCollector implements AutoCloseable {
 
     /** Waits until each of the receipts has had an attempt. Returns an incomplete result if the timeout expires. */
     synchronized Map<UUID, AttemptEnded> await(Set<UUID> receipts, Duration timeout) throws InterruptedException {
-        long end = System.nanoTime() + timeout.toNanos();
-        while (!ended.keySet().containsAll(receipts) && end - System.nanoTime() > 0) {
-            TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+        Deadline deadline = Deadline.after(timeout);
+        while (!ended.keySet().containsAll(receipts) && !deadline.hasPassed()) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadline.remainingNanos());
         }
         return Map.copyOf(ended);
     }

@@ -13,6 +13,7 @@ import dev.eventreceipts.outbound.outbox.OutboxMessage.PastAttempt;
 import dev.eventreceipts.outbound.outbox.PauseService;
 import dev.eventreceipts.outbound.sender.TargetProperties;
 import dev.eventreceipts.outbound.worker.AttemptEnded;
+import dev.eventreceipts.support.host.Deadline;
 import dev.eventreceipts.test.ConsumerOutcome.Kind;
 import jakarta.servlet.ServletException;
 import java.io.IOException;
@@ -132,8 +133,8 @@ final class Exchange {
     private List<ConsumerOutcome> awaitOutcomes(AttemptCollector attempts, Runnable beforeEachWait)
             throws InterruptedException {
         Duration timeout = awaited.values().stream().map(Awaited::timeout).reduce(GRACE, Duration::plus);
-        long start = System.nanoTime();
-        while (!awaited.isEmpty() && System.nanoTime() - start < timeout.toNanos()) {
+        Deadline deadline = Deadline.after(timeout);
+        while (!awaited.isEmpty() && !deadline.hasPassed()) {
             beforeEachWait.run();
             Map<UUID, AttemptEnded> ended = attempts.await(awaited.keySet(), CHECK_INTERVAL);
             Map.copyOf(awaited)

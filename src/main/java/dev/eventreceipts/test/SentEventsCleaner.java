@@ -1,6 +1,7 @@
 package dev.eventreceipts.test;
 
 import dev.eventreceipts.operations.message.TestKitOperations;
+import dev.eventreceipts.support.host.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -52,9 +53,9 @@ final class SentEventsCleaner implements TestExecutionListener {
     /** Waits for running attempts, because they could open a circuit breaker again. Returns whether all have ended. */
     private static boolean cleanUp(TestedReceiver receiver, List<UUID> receipts) throws InterruptedException {
         TestKitOperations outbox = receiver.getBean(TestKitOperations.class);
-        long start = System.nanoTime();
+        Deadline deadline = Deadline.after(MAX_WAIT);
         while (!outbox.tryDismiss(receipts)) {
-            if (System.nanoTime() - start > MAX_WAIT.toNanos()) {
+            if (deadline.hasPassed()) {
                 return false;
             }
             Thread.sleep(Exchange.CHECK_INTERVAL.toMillis());

@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.ledger;
 
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
+import dev.eventreceipts.support.host.Deadline;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -48,11 +49,8 @@ final class GroupQueue {
     /** The writer that began the newest group; null once that group is written. */
     private @Nullable Thread busyWriter;
 
-    /**
-     * The {@link System#nanoTime} from which another writer may begin a group although the newest one is not written
-     * yet.
-     */
-    private long heldUpAt;
+    /** When another writer may begin a group although the newest one is not written yet. */
+    private Deadline heldUp = Deadline.PASSED;
 
     /** A delivery whose request waits for the results. */
     static final class Pending {
@@ -123,7 +121,7 @@ final class GroupQueue {
             }
             List<Pending> group = List.of();
             while (group.isEmpty() && (open || !waiting.isEmpty())) {
-                long nanosUntilHeldUp = busyWriter == null ? 0 : heldUpAt - System.nanoTime();
+                long nanosUntilHeldUp = busyWriter == null ? 0 : heldUp.remainingNanos();
                 if (waiting.isEmpty()) {
                     hasWork.await();
                 } else if (nanosUntilHeldUp > 0) {
@@ -133,7 +131,7 @@ final class GroupQueue {
                 }
             }
             busyWriter = Thread.currentThread();
-            heldUpAt = System.nanoTime() + HELD_UP_AFTER.toNanos();
+            heldUp = Deadline.after(HELD_UP_AFTER);
             if (!waiting.isEmpty()) { // Wakes another writer, which takes the rest if this group is slow.
                 hasWork.signal();
             }

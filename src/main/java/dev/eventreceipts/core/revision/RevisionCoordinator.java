@@ -3,7 +3,9 @@ package dev.eventreceipts.core.revision;
 import dev.eventreceipts.core.revision.InstanceTable.Instance;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
+import dev.eventreceipts.support.host.Deadline;
 import dev.eventreceipts.support.host.Schedulers;
+import dev.eventreceipts.support.host.Stopwatch;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.time.Duration;
@@ -51,7 +53,7 @@ class RevisionCoordinator implements SmartLifecycle {
     private final InstanceTable instances;
     private final ListenerIdCheck listenerIds;
     private final Database database;
-    private final long timeoutNanos;
+    private final Duration timeout;
 
     /**
      * Guards loading the contracts into the cache. Unlike this bean's monitor, it is never held while waiting for other
@@ -62,11 +64,10 @@ class RevisionCoordinator implements SmartLifecycle {
     private volatile ActiveRevisions cache;
     private Object cachedVersion = "";
 
-    // These times are those of System.nanoTime.
-    private volatile long leaseEnd = System.nanoTime();
-    private long loadedAt = leaseEnd;
-    private long lastHeartbeatAt;
-    private long othersAreBackAt = leaseEnd;
+    private volatile Deadline leaseEnd = Deadline.PASSED;
+    private Stopwatch lastLoad = Stopwatch.started();
+    private Stopwatch lastHeartbeat = Stopwatch.started();
+    private Deadline othersAreBack = Deadline.PASSED;
 
     private final CountDownLatch joined = new CountDownLatch(1);
     private final AtomicBoolean hasWarnedOfEarlyDelivery = new AtomicBoolean();
@@ -89,8 +90,7 @@ class RevisionCoordinator implements SmartLifecycle {
         this.instances = instances;
         this.listenerIds = listenerIds;
         this.database = database;
-        this.timeoutNanos =
-                Duration.ofSeconds(properties.instanceTimeout().toSeconds()).toNanos();
+        this.timeout = Duration.ofSeconds(properties.instanceTimeout().toSeconds());
         this.cache = new ActiveRevisions(Map.of(), own.declarations(), revisions);
     }
 
@@ -133,10 +133,9 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     private ActiveRevisions readActive() {
-        long asked = System.nanoTime();
-        if (asked - leaseEnd >= 0) {
+        if (leaseEnd.hasPassed()) {
             try {
-                loadSince(asked);
+                refreshCache();
             } catch (DataAccessException | TransactionException e) {
                 throw new DatabaseUnavailableException(false, e);
             }
@@ -159,10 +158,11 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     /**
-     * Refreshes the cache, unless a refresh has begun after the time {@code asked}. Callers that wait at the same
-     * moment therefore share one query.
+     * Refreshes the cache, unless a refresh has begun during this call. Callers that wait at the same moment therefore
+     * share one query.
      */
-    private void loadSince(long asked) {
+    private void refreshCache() {
+        Stopwatch request = Stopwatch.started();
         try {
             if (!loading.tryLock(2, TimeUnit.SECONDS)) {
                 throw new DatabaseUnavailableException(false, null);
@@ -171,10 +171,10 @@ class RevisionCoordinator implements SmartLifecycle {
             throw interrupted(e);
         }
         try {
-            long start = System.nanoTime();
-            if (asked - loadedAt >= 0) {
+            if (!lastLoad.startedAfter(request)) {
+                Stopwatch thisLoad = Stopwatch.started();
                 load();
-                loadedAt = start;
+                lastLoad = thisLoad;
             }
         } finally {
             loading.unlock();
@@ -229,7 +229,7 @@ class RevisionCoordinator implements SmartLifecycle {
 
     private void join() {
         instances.removeDead();
-        lastHeartbeatAt = System.nanoTime();
+        lastHeartbeat = Stopwatch.started();
         List<Instance> running = synchronize();
         Instant start = running.stream()
                 .map(Instance::heartbeatAt)
@@ -287,8 +287,7 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     private List<Runnable> findDueChanges(Map<String, History> histories, List<Instance> running) {
-        boolean seesAllInstances = System.nanoTime() - othersAreBackAt >= 0;
-        return changes.findDue(histories, own.declarations(), running, seesAllInstances);
+        return changes.findDue(histories, own.declarations(), running, othersAreBack.hasPassed());
     }
 
     /**
@@ -298,10 +297,10 @@ class RevisionCoordinator implements SmartLifecycle {
      */
     private List<Instance> heartbeat(boolean wantsChange) {
         while (true) {
-            long start = System.nanoTime();
+            Deadline renewedLeaseEnd = Deadline.after(timeout);
             boolean usesCache = !wantsChange && !anyInstanceWantsChange;
             if (!usesCache) {
-                leaseEnd = start;
+                leaseEnd = Deadline.PASSED;
             }
             instances.sendHeartbeat(own.hashes(), usesCache, wantsChange);
             List<Instance> running = instances.list();
@@ -309,9 +308,9 @@ class RevisionCoordinator implements SmartLifecycle {
             anyInstanceWantsChange = running.stream().anyMatch(Instance::wantsChange);
             boolean mayUseCache = !wantsChange && !anyInstanceWantsChange;
             if (usesCache == mayUseCache) { // Otherwise the heartbeat is already out of date, and is sent again.
-                loadSince(System.nanoTime());
+                refreshCache();
                 if (usesCache) {
-                    leaseEnd = start + timeoutNanos;
+                    leaseEnd = renewedLeaseEnd;
                 }
                 return running;
             }
@@ -324,10 +323,10 @@ class RevisionCoordinator implements SmartLifecycle {
      * because their last heartbeats may be up to a second older than this instance's.
      */
     private void detectOutage() {
-        if (System.nanoTime() - lastHeartbeatAt > timeoutNanos - TimeUnit.SECONDS.toNanos(1)) {
-            othersAreBackAt = System.nanoTime() + timeoutNanos;
+        if (lastHeartbeat.elapsed().compareTo(timeout.minusSeconds(1)) > 0) {
+            othersAreBack = Deadline.after(timeout);
         }
-        lastHeartbeatAt = System.nanoTime();
+        lastHeartbeat = Stopwatch.started();
     }
 
     /**
@@ -377,7 +376,7 @@ class RevisionCoordinator implements SmartLifecycle {
     @Override
     public synchronized void stop() {
         isRunning = false;
-        leaseEnd = System.nanoTime();
+        leaseEnd = Deadline.PASSED;
         try {
             instances.leave();
         } catch (DataAccessException | TransactionException e) {

@@ -1,6 +1,7 @@
 package dev.eventreceipts.inbound.delivery;
 
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
+import dev.eventreceipts.support.host.Deadline;
 import java.time.Duration;
 import java.util.function.Function;
 import org.springframework.dao.DataAccessException;
@@ -37,28 +38,24 @@ interface DatabaseWait {
         /** The minimum timeout of a step, which applies even if earlier steps have used up the time. */
         private static final Duration MIN_TIMEOUT = Duration.ofMillis(500);
 
-        private final long deadline;
+        private final Deadline deadline;
 
         Retrying(Duration timeout) {
-            this.deadline = System.nanoTime() + timeout.toNanos();
+            this.deadline = Deadline.after(timeout);
         }
 
         @Override
         public <T> T run(Function<Duration, T> step) {
             while (true) {
                 try {
-                    return step.apply(Duration.ofNanos(Math.max(remainingNanos(), MIN_TIMEOUT.toNanos())));
+                    return step.apply(Duration.ofNanos(Math.max(deadline.remainingNanos(), MIN_TIMEOUT.toNanos())));
                 } catch (DatabaseUnavailableException e) {
-                    if (!isWorthRetrying(e) || remainingNanos() < PAUSE.toNanos()) {
+                    if (!isWorthRetrying(e) || deadline.remainingNanos() < PAUSE.toNanos()) {
                         throw e;
                     }
                     pause();
                 }
             }
-        }
-
-        private long remainingNanos() {
-            return deadline - System.nanoTime();
         }
 
         /**

@@ -6,7 +6,9 @@ import dev.eventreceipts.core.rejection.RejectionStored;
 import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.outbound.worker.AttemptEnded;
 import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.host.Deadline;
 import dev.eventreceipts.support.host.Schedulers;
+import dev.eventreceipts.support.host.Stopwatch;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,10 +73,10 @@ class IncidentWatcher {
     private final MultiGauge gauge;
 
     private Map<Tags, Long> gaugeValues = Map.of();
-    private long lastStart = System.nanoTime();
-    private volatile long pausedUntil = System.nanoTime();
-    private volatile long quietUntil = System.nanoTime();
-    private volatile long alertUntil = System.nanoTime();
+    private Stopwatch lastCheck = Stopwatch.started();
+    private volatile Deadline pausedUntil = Deadline.PASSED;
+    private volatile Deadline quietUntil = Deadline.PASSED;
+    private volatile Deadline alertUntil = Deadline.PASSED;
     private volatile List<Incident> unsent = List.of();
 
     IncidentWatcher(
@@ -97,19 +100,19 @@ class IncidentWatcher {
 
     @Scheduled(fixedDelay = 2, timeUnit = TimeUnit.SECONDS, scheduler = Schedulers.URGENT)
     void watch() {
-        long now = System.nanoTime();
-        if (now - pausedUntil >= 0 && (now - quietUntil >= 0 || now - alertUntil < 0)) {
+        if (pausedUntil.hasPassed() && (quietUntil.hasPassed() || !alertUntil.hasPassed())) {
+            Stopwatch stopwatch = Stopwatch.started();
             run();
             // Only scheduled runs set the pause. A check by refresh() sends no notifications, so it must not delay the
             // next scheduled run, which sends them.
-            long end = System.nanoTime();
-            pausedUntil = end + Math.min(PAUSE_FACTOR * (end - now), MAX_PAUSE.toNanos());
+            Duration pause = stopwatch.elapsed().multipliedBy(PAUSE_FACTOR);
+            pausedUntil = Deadline.after(Collections.min(List.of(pause, MAX_PAUSE)));
         }
     }
 
     @EventListener(RejectionStored.class)
     void becomeAlert() {
-        alertUntil = System.nanoTime() + ALERT_PERIOD.toNanos();
+        alertUntil = Deadline.after(ALERT_PERIOD);
     }
 
     @EventListener
@@ -121,7 +124,7 @@ class IncidentWatcher {
 
     void run() {
         try {
-            check(System.nanoTime());
+            check(Stopwatch.started());
         } finally {
             unsent.forEach(notifier::send);
         }
@@ -133,25 +136,25 @@ class IncidentWatcher {
      */
     void refresh() {
         try {
-            check(System.nanoTime());
+            check(Stopwatch.started());
         } catch (RuntimeException e) { // The periodic check reports the failure.
             log.debug("The incidents could not be checked, so they are shown as they were stored", e);
         }
     }
 
     /**
-     * Runs a check, unless one has started since {@code requestedAt}. Callers that wait for the lock at the same time
-     * therefore share one check.
+     * Runs a check, unless one has started since the request. Callers that wait for the lock at the same time therefore
+     * share one check.
      */
-    private synchronized void check(long requestedAt) {
-        if (lastStart - requestedAt > 0) {
+    private synchronized void check(Stopwatch request) {
+        if (lastCheck.startedAfter(request)) {
             return;
         }
-        lastStart = System.nanoTime();
+        lastCheck = Stopwatch.started();
         if (!tryCheck()) {
             tryCheck();
         }
-        quietUntil = System.nanoTime() + (gaugeValues.isEmpty() && unsent.isEmpty() ? QUIET_PAUSE.toNanos() : 0);
+        quietUntil = gaugeValues.isEmpty() && unsent.isEmpty() ? Deadline.after(QUIET_PAUSE) : Deadline.PASSED;
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.replay;
 
+import dev.eventreceipts.support.host.Deadline;
 import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.query.Position;
@@ -34,7 +35,7 @@ final class Bookmark {
 
     /** Processes the next pages, oldest first, for about two seconds at most. */
     <T> void processNext(Search<T> search, Function<List<T>, PageResult> processor, Instant now) {
-        long deadline = System.nanoTime() + TIME_LIMIT.toNanos();
+        Deadline deadline = Deadline.after(TIME_LIMIT);
         Page<T> page;
         do {
             page = read(search, cursor);
@@ -42,7 +43,7 @@ final class Bookmark {
                 return;
             }
             movePast(page, now);
-        } while (page.next() != null && hasTimeLeft(deadline));
+        } while (page.next() != null && !deadline.hasPassed());
     }
 
     /**
@@ -53,7 +54,7 @@ final class Bookmark {
      * @param enough how many findings end the search early
      */
     <T, R> List<R> findNext(Search<T> search, Function<List<T>, List<R>> finder, int enough, Instant now) {
-        long deadline = System.nanoTime() + TIME_LIMIT.toNanos();
+        Deadline deadline = Deadline.after(TIME_LIMIT);
         List<R> found = new ArrayList<>();
         String next = cursor;
         do {
@@ -65,7 +66,7 @@ final class Bookmark {
                 movePast(page, now);
             }
             next = page.next();
-        } while (next != null && found.size() < enough && hasTimeLeft(deadline));
+        } while (next != null && found.size() < enough && !deadline.hasPassed());
         return found;
     }
 
@@ -75,9 +76,5 @@ final class Bookmark {
 
     private void movePast(Page<?> page, Instant now) {
         cursor = page.next() != null ? page.next() : new Position(now.minus(OVERLAP)).toString();
-    }
-
-    private static boolean hasTimeLeft(long deadline) {
-        return System.nanoTime() - deadline < 0;
     }
 }

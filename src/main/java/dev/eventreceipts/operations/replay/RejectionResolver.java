@@ -12,6 +12,7 @@ import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.host.Deadline;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -77,9 +78,9 @@ public class RejectionResolver {
     @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
     public synchronized void run() {
         check(openRejections.findIdsSince(clock.instant().minus(TIME_FOR_COPY)));
-        long deadline = System.nanoTime() + MAX_RUN.toNanos();
+        Deadline deadline = Deadline.after(MAX_RUN);
         int pagesWithoutWork = 0;
-        while (pagesWithoutWork < MAX_PAGES_WITHOUT_WORK && System.nanoTime() - deadline < 0) {
+        while (pagesWithoutWork < MAX_PAGES_WITHOUT_WORK && !deadline.hasPassed()) {
             List<UUID> page = openRejections.findIdsAfter(lastChecked);
             if (page.isEmpty()) {
                 lastChecked = START;

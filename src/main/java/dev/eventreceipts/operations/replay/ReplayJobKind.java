@@ -12,6 +12,7 @@ import dev.eventreceipts.operations.replay.Selection.EventFilter;
 import dev.eventreceipts.operations.replay.StoredEventReader.MergedPage;
 import dev.eventreceipts.support.audit.AuditItemTable;
 import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.host.Deadline;
 import dev.eventreceipts.support.job.Job;
 import dev.eventreceipts.support.job.JobKind;
 import dev.eventreceipts.support.job.Step;
@@ -146,7 +147,7 @@ class ReplayJobKind implements JobKind<Selection> {
         ConsumerContract consumer = snapshot.find(filter.consumer())
                 .orElseThrow(() -> new ProblemException(
                         ProblemType.INVALID_PARAMETER, "consumer must be the id of an active contract."));
-        long deadline = System.nanoTime() + timeLimit.toNanos();
+        Deadline deadline = Deadline.after(timeLimit);
         Set<UUID> counted = new HashSet<>();
         Map<String, Long> results = new TreeMap<>();
         List<SubscriptionGap> gaps = contracts.findGaps(consumer.id());
@@ -168,7 +169,7 @@ class ReplayJobKind implements JobKind<Selection> {
                 }
             }
             cursor = page.next();
-        } while (cursor != null && System.nanoTime() - deadline < 0);
+        } while (cursor != null && !deadline.hasPassed());
         String warning = Stream.of(
                         describeHandlers(consumer.id(), handlers, cursor == null || gaps.isEmpty()),
                         findWarning(consumer.id()))

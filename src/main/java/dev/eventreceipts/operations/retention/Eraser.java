@@ -20,6 +20,7 @@ import dev.eventreceipts.outbound.outbox.MessageRetention;
 import dev.eventreceipts.support.audit.AuditRetention;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.FreeTexts;
+import dev.eventreceipts.support.host.Deadline;
 import dev.eventreceipts.support.job.JobRetention;
 import dev.eventreceipts.support.query.CappedCount;
 import jakarta.persistence.EntityManager;
@@ -148,7 +149,7 @@ class Eraser {
      */
     @Nullable
     UUID search(Table table, UUID before, Findings found, Duration time, int enough) {
-        long deadline = System.nanoTime() + time.toNanos();
+        Deadline deadline = Deadline.after(time);
         Criterion criterion = found.criterion;
         UUID key = before;
         do {
@@ -160,7 +161,7 @@ class Eraser {
                 case AUDIT_LOG -> criterion.coversAllSources() ? searchTexts(audit, key, found) : null;
                 case JOBS -> criterion.coversAllSources() ? searchTexts(jobs, key, found) : null;
             };
-        } while (key != null && found.size() < enough && System.nanoTime() - deadline < 0);
+        } while (key != null && found.size() < enough && !deadline.hasPassed());
         return key;
     }
 

@@ -2,6 +2,7 @@ package dev.eventreceipts.operations.retention;
 
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.host.Stopwatch;
 import java.time.Duration;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
 import org.springframework.scheduling.config.ScheduledTaskRegistrar;
@@ -39,12 +40,12 @@ class RetentionJob implements SchedulingConfigurer {
     }
 
     void run() {
-        long start = System.nanoTime();
+        Stopwatch stopwatch = Stopwatch.started();
         pause = INTERVAL; // This pause applies if the batch fails.
         pause = switch (retention.removeBatch(limits, clock.instant())) {
             case CAUGHT_UP -> INTERVAL;
             case BLOCKED -> INTERVAL_WHILE_BLOCKED;
-            case BEHIND -> writersTakeTurns ? Duration.ofNanos(System.nanoTime() - start) : Duration.ZERO;
+            case BEHIND -> writersTakeTurns ? stopwatch.elapsed() : Duration.ZERO;
         };
     }
 }

@@ -1,8 +1,10 @@
 package dev.eventreceipts.outbound.outbox;
 
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.function.LongSupplier;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -18,33 +20,33 @@ final class Pacer {
     /** The longest interval. It is well below the minute after which a message is overdue. */
     private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
 
-    private final LongSupplier nanoTime;
+    private final InstantSource clock;
 
     /**
      * The durations of the last three searches. The shortest is used, because a single search may be slow only because
      * the machine is busy.
      */
-    private final long[] lastDurations = new long[3];
+    private final Duration[] lastDurations = {Duration.ZERO, Duration.ZERO, Duration.ZERO};
 
     private int oldest;
-    private long dueAt;
+    private Instant dueAt;
 
-    Pacer(LongSupplier nanoTime) {
-        this.nanoTime = nanoTime;
-        this.dueAt = nanoTime.getAsLong();
+    Pacer(InstantSource clock) {
+        this.clock = clock;
+        this.dueAt = clock.instant();
     }
 
     boolean isDue() {
-        return nanoTime.getAsLong() - dueAt >= 0;
+        return !clock.instant().isBefore(dueAt);
     }
 
     <T> T run(Supplier<T> search) {
-        long start = nanoTime.getAsLong();
+        Instant start = clock.instant();
         T result = search.get();
-        lastDurations[oldest] = nanoTime.getAsLong() - start;
+        lastDurations[oldest] = Duration.between(start, clock.instant());
         oldest = (oldest + 1) % lastDurations.length;
-        long cost = Arrays.stream(lastDurations).min().orElseThrow();
-        dueAt = start + Math.min(PAUSE_FACTOR * cost, MAX_PAUSE.toNanos());
+        Duration cost = Collections.min(List.of(lastDurations));
+        dueAt = start.plus(Collections.min(List.of(cost.multipliedBy(PAUSE_FACTOR), MAX_PAUSE)));
         return result;
     }
 }

@@ -1,5 +1,7 @@
 package dev.eventreceipts.outbound.sender;
 
+import dev.eventreceipts.support.host.Deadline;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -59,15 +61,14 @@ final class PoolShare {
         if (wanted <= 0) {
             return 0;
         }
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
+        Deadline deadline = Deadline.after(Duration.ofSeconds(1));
         waiting.add(consumer);
         try {
             while (!findNext().equals(Optional.of(consumer))) {
-                long remaining = deadline - System.nanoTime();
-                if (remaining <= 0) {
+                if (deadline.hasPassed()) {
                     return 0;
                 }
-                TimeUnit.NANOSECONDS.timedWait(this, remaining);
+                TimeUnit.NANOSECONDS.timedWait(this, deadline.remainingNanos());
             }
             int granted = Math.max(1, Math.min(wanted, free - spare()));
             reserved.merge(consumer, granted, Integer::sum);

@@ -4,11 +4,10 @@ import dev.eventreceipts.outbound.outbox.OutboxStore;
 import dev.eventreceipts.outbound.outbox.Sequencer;
 import dev.eventreceipts.outbound.outbox.Target;
 import dev.eventreceipts.support.host.BackgroundThread;
+import dev.eventreceipts.support.host.Stopwatch;
 import dev.eventreceipts.support.host.VitalThreadMonitor;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -28,9 +27,6 @@ import org.springframework.transaction.TransactionException;
  */
 final class ConsumerWorker {
 
-    /** A monotonic clock for measuring intervals. Unlike the system's clock, it never jumps. */
-    private static final InstantSource STEADY_CLOCK = () -> Instant.EPOCH.plusNanos(System.nanoTime());
-
     private static final Logger log = LoggerFactory.getLogger(ConsumerWorker.class);
 
     private final String consumer;
@@ -39,10 +35,10 @@ final class ConsumerWorker {
     private final OutboxStore store;
     private final CircuitBreaker breaker;
     private final LeasePlanner planner;
-    private final LeasedMessages messages = new LeasedMessages(STEADY_CLOCK);
+    private final LeasedMessages messages = new LeasedMessages(Stopwatch.STEADY_CLOCK);
     private final LeaseManager leases;
     private final SenderPool slots;
-    private final RoundScheduler rounds = new RoundScheduler(STEADY_CLOCK);
+    private final RoundScheduler rounds = new RoundScheduler(Stopwatch.STEADY_CLOCK);
     private final Thread thread;
 
     // Other threads signal the worker through these fields.
@@ -67,9 +63,9 @@ final class ConsumerWorker {
         this.target = target;
         this.sender = sender;
         this.store = store;
-        this.breaker = new CircuitBreaker(consumer, STEADY_CLOCK);
+        this.breaker = new CircuitBreaker(consumer, Stopwatch.STEADY_CLOCK);
         this.planner = new LeasePlanner(target.concurrency(), sender.batchSize(), breaker);
-        this.leases = new LeaseManager(consumer, target, store, messages, planner, publisher, STEADY_CLOCK);
+        this.leases = new LeaseManager(consumer, target, store, messages, planner, publisher, Stopwatch.STEADY_CLOCK);
         var runner = new AttemptRunner(target, sender, messages, planner, publisher, observations, timers);
         this.slots = new SenderPool(consumer, target, sender, messages, planner, runner);
         this.thread = new BackgroundThread(this::run, "outbox-" + consumer);
@@ -139,8 +135,8 @@ final class ConsumerWorker {
     }
 
     /** Waits until the last results are stored, but only a little longer than the target's timeout since the stop. */
-    void awaitEnd(long stoppedAtNanos) throws InterruptedException {
-        Duration remaining = target.timeout().plusSeconds(3).minusNanos(System.nanoTime() - stoppedAtNanos);
+    void awaitEnd(Stopwatch sinceStop) throws InterruptedException {
+        Duration remaining = target.timeout().plusSeconds(3).minus(sinceStop.elapsed());
         TimeUnit.NANOSECONDS.timedJoin(thread, remaining.toNanos());
         isAbandoned = true;
     }

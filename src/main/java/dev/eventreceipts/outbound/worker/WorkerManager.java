@@ -8,8 +8,10 @@ import dev.eventreceipts.outbound.outbox.OutboxStore;
 import dev.eventreceipts.outbound.outbox.Poller;
 import dev.eventreceipts.outbound.outbox.Sequencer;
 import dev.eventreceipts.outbound.outbox.Target;
+import dev.eventreceipts.support.host.Deadline;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.Schedulers;
+import dev.eventreceipts.support.host.Stopwatch;
 import dev.eventreceipts.support.host.VitalThreadMonitor;
 import io.micrometer.observation.ObservationRegistry;
 import java.util.ArrayList;
@@ -53,7 +55,9 @@ public class WorkerManager implements SmartLifecycle, HealthIndicator {
     private final List<ConsumerWorker> retired = new ArrayList<>();
 
     private volatile boolean running;
-    private volatile long lastPollAt = System.nanoTime();
+
+    /** When the poll counts as stuck, unless it succeeds before. */
+    private volatile Deadline nextPoll = Deadline.after(RoundScheduler.STUCK_AFTER);
 
     WorkerManager(
             Sender.Source senders,
@@ -79,7 +83,7 @@ public class WorkerManager implements SmartLifecycle, HealthIndicator {
     @Override
     public synchronized void start() {
         running = true;
-        lastPollAt = System.nanoTime();
+        nextPoll = Deadline.after(RoundScheduler.STUCK_AFTER);
         assignWorkers(contracts.freshIfAvailable());
     }
 
@@ -145,7 +149,7 @@ public class WorkerManager implements SmartLifecycle, HealthIndicator {
                 poller.poll(polled.keySet())
                         .forEach(due -> wakeUp(Objects.requireNonNull(polled.get(due.consumer())), due));
             }
-            lastPollAt = System.nanoTime();
+            nextPoll = Deadline.after(RoundScheduler.STUCK_AFTER);
         } catch (RuntimeException e) {
             // Wake all workers, so that each queries the database itself. The health check reports their failures.
             polled.values().forEach(ConsumerWorker::expireLeases);
@@ -174,10 +178,10 @@ public class WorkerManager implements SmartLifecycle, HealthIndicator {
         running = false;
         workers.values().forEach(ConsumerWorker::stop);
         retired.addAll(workers.values());
-        long stoppedAt = System.nanoTime();
+        Stopwatch sinceStop = Stopwatch.started();
         try {
             for (ConsumerWorker worker : retired) {
-                worker.awaitEnd(stoppedAt);
+                worker.awaitEnd(sinceStop);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -204,8 +208,7 @@ public class WorkerManager implements SmartLifecycle, HealthIndicator {
                     .withDetail("reason", "The outbox has been unable to use the database for 10 s")
                     .build();
         }
-        boolean isPollStuck =
-                !workers.isEmpty() && System.nanoTime() - lastPollAt > RoundScheduler.STUCK_AFTER.toNanos();
+        boolean isPollStuck = !workers.isEmpty() && nextPoll.hasPassed();
         if (isPollStuck || workers.values().stream().anyMatch(ConsumerWorker::isStuck)) {
             return Health.unknown()
                     .withDetail("reason", "The outbox has been waiting for a connection or for the database for 10 s")

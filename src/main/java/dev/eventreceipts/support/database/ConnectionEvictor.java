@@ -1,9 +1,10 @@
 package dev.eventreceipts.support.database;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.eventreceipts.support.host.Deadline;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,12 +21,12 @@ public final class ConnectionEvictor {
     private static final Set<String> READ_ONLY_TRANSACTION = Set.of("25006");
 
     /** The database may stay read-only, for example while its disk is full. */
-    private static final long MIN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration MIN_INTERVAL = Duration.ofSeconds(5);
 
     private static final Logger log = LoggerFactory.getLogger(ConnectionEvictor.class);
 
     private final List<DataSource> pools;
-    private long evictedAt = System.nanoTime() - MIN_INTERVAL_NANOS;
+    private Deadline nextEviction = Deadline.PASSED;
 
     ConnectionEvictor(List<DataSource> pools) {
         this.pools = pools;
@@ -59,9 +60,9 @@ public final class ConnectionEvictor {
     }
 
     private synchronized boolean tryBeginEviction() {
-        boolean isDue = System.nanoTime() - evictedAt >= MIN_INTERVAL_NANOS;
+        boolean isDue = nextEviction.hasPassed();
         if (isDue) {
-            evictedAt = System.nanoTime();
+            nextEviction = Deadline.after(MIN_INTERVAL);
         }
         return isDue;
     }

@@ -1,5 +1,7 @@
 package dev.eventreceipts.support.database;
 
+import dev.eventreceipts.support.host.Deadline;
+import dev.eventreceipts.support.host.Stopwatch;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,13 +25,13 @@ public final class DatabaseClock {
     private final Clock local;
     private final JdbcTemplate jdbc;
 
-    /** The database's time when {@link System#nanoTime} was 0. Setting the local clock does not change it. */
-    private volatile Instant origin;
+    /** How far the database's time is ahead of the steady clock. Setting the local clock does not change it. */
+    private volatile Duration offset;
 
     DatabaseClock(Clock local, JdbcTemplate jdbc) {
         this.local = local;
         this.jdbc = jdbc;
-        this.origin = readOrigin();
+        this.offset = readOffset();
     }
 
     /**
@@ -38,22 +40,23 @@ public final class DatabaseClock {
      */
     public Instant instant() {
         Instant own = local.instant();
-        Instant database = origin.plusNanos(System.nanoTime());
+        Instant database = Stopwatch.STEADY_CLOCK.instant().plus(offset);
         boolean agree = Duration.between(own, database).abs().compareTo(TOLERANCE) < 0;
         return agree ? own : database.truncatedTo(ChronoUnit.MICROS);
     }
 
     @Scheduled(fixedDelay = 10, timeUnit = TimeUnit.SECONDS)
     void synchronize() {
-        long start = System.nanoTime();
-        Instant read = readOrigin();
-        if (System.nanoTime() - start < TOLERANCE.toNanos()) { // A slow answer is out of date.
-            origin = read;
+        Deadline deadline = Deadline.after(TOLERANCE);
+        Duration read = readOffset();
+        if (!deadline.hasPassed()) { // A slow answer is out of date.
+            offset = read;
         }
     }
 
-    private Instant readOrigin() {
+    private Duration readOffset() {
         OffsetDateTime now = jdbc.queryForObject("select current_timestamp", OffsetDateTime.class);
-        return Objects.requireNonNull(now).toInstant().minusNanos(System.nanoTime());
+        return Duration.between(
+                Stopwatch.STEADY_CLOCK.instant(), Objects.requireNonNull(now).toInstant());
     }
 }

@@ -1,7 +1,9 @@
 package dev.eventreceipts.support.database;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import dev.eventreceipts.support.host.Deadline;
+import dev.eventreceipts.support.host.Stopwatch;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.dao.DataAccessException;
@@ -17,7 +19,7 @@ import org.springframework.transaction.TransactionException;
 class DatabaseHealth implements HealthIndicator {
 
     private final SqlWriter deliveries;
-    private final AtomicLong nextCheck = new AtomicLong(System.nanoTime());
+    private final AtomicReference<Deadline> nextCheck = new AtomicReference<>(Deadline.PASSED);
     private volatile Health last = Health.up().build();
 
     DatabaseHealth(Database database) {
@@ -26,19 +28,18 @@ class DatabaseHealth implements HealthIndicator {
 
     @Override
     public Health health() {
-        long now = System.nanoTime();
-        long due = nextCheck.get();
-        if (now - due >= 0 && nextCheck.compareAndSet(due, now + TimeUnit.SECONDS.toNanos(1))) {
+        Deadline due = nextCheck.get();
+        if (due.hasPassed() && nextCheck.compareAndSet(due, Deadline.after(Duration.ofSeconds(1)))) {
             last = check();
         }
         return last;
     }
 
     private Health check() {
-        long start = System.nanoTime();
+        Stopwatch stopwatch = Stopwatch.started();
         try {
             deliveries.atomically(() -> deliveries.jdbc().update("update event_receipts_turn set id = id"));
-            long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+            long took = stopwatch.elapsed().toMillis();
             return Health.up().withDetail("insertMillis", took).build();
         } catch (DataAccessException | TransactionException e) {
             return Health.down()

@@ -1,5 +1,6 @@
 package dev.eventreceipts.support.database;
 
+import dev.eventreceipts.support.host.Deadline;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -50,9 +51,9 @@ final class MigrationLock {
         if (holder == null) {
             return false;
         }
-        long deadline = System.nanoTime() + MAX_IDLE_TIME.toNanos();
+        Deadline deadline = Deadline.after(MAX_IDLE_TIME);
         while (!holder.isMigrating() && holder.equals(findHolder(jdbc, schema))) {
-            if (System.nanoTime() - deadline > 0) {
+            if (deadline.hasPassed()) {
                 throw new InvalidSetupException(
                         "Flyway's lock is held by a database session that is not migrating. This happens if migrations"
                                 + " run through a pooler in transaction mode, such as PgBouncer.",

@@ -4,6 +4,7 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.util.DriverDataSource;
 import com.zaxxer.hikari.util.PropertyElf;
 import com.zaxxer.hikari.util.UtilityElf;
+import dev.eventreceipts.support.host.Deadline;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -64,14 +65,15 @@ final class ReconnectingDataSource extends DelegatingDataSource {
     }
 
     private static Connection retry(Attempt attempt) throws SQLException {
-        long start = System.nanoTime();
+        Deadline deadline = Deadline.after(TIMEOUT);
         while (true) {
             try {
                 return attempt.connect();
             } catch (SQLException e) {
                 boolean isLoginWrong = String.valueOf(e.getSQLState()).startsWith(INVALID_AUTHORIZATION);
-                boolean isOverdue = System.nanoTime() - start > TIMEOUT.toNanos();
-                if (isLoginWrong || isOverdue || Thread.currentThread().isInterrupted()) {
+                if (isLoginWrong
+                        || deadline.hasPassed()
+                        || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
                 UtilityElf.quietlySleep(PAUSE.toMillis());

@@ -1,4 +1,4 @@
-/** What the receiver uses of the application that it runs in. */
+/** What the receiver uses of the application and the JVM that it runs in. */
 @NullMarked
 package dev.eventreceipts.support.host;
 

@@ -1,5 +1,6 @@
 package dev.eventreceipts.support.query;
 
+import dev.eventreceipts.support.host.Deadline;
 import jakarta.persistence.criteria.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -146,7 +147,7 @@ public final class Search<T> {
      * or if the search has reached its time limit of half a second.
      */
     public Page<T> read(Paging paging) {
-        long deadline = System.nanoTime() + TIME_LIMIT.toNanos();
+        Deadline deadline = Deadline.after(TIME_LIMIT);
         List<T> page = new ArrayList<>();
         Position next = findStart(paging.cursor());
         do {
@@ -156,7 +157,7 @@ public final class Search<T> {
             if (next == null || isBeyondPeriod(next)) {
                 return new Page<>(loadPayloads(page), null);
             }
-        } while (!isFull(page, paging.size()) && System.nanoTime() - deadline < 0);
+        } while (!isFull(page, paging.size()) && !deadline.hasPassed());
         return new Page<>(loadPayloads(page), next.toString());
     }
 

@@ -2,7 +2,7 @@ package dev.eventreceipts.outbound.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.TimeUnit;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PacerTests {
 
     private final AtomicLong millis = new AtomicLong();
-    private final Pacer pacer = new Pacer(() -> TimeUnit.MILLISECONDS.toNanos(millis.get()));
+    private final Pacer pacer = new Pacer(() -> Instant.ofEpochMilli(millis.get()));
 
     @ParameterizedTest
     @CsvSource({"1 1 1, 200", "1 900 900, 900", "1 50 50 50, 10000", "50 50 50 1, 200", "900 900 900, 30000"})
