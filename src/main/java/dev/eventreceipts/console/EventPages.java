@@ -138,7 +138,7 @@ class EventPages {
      */
     private List<String> suggestTypes() {
         Instant from = clock.instant().minus(Duration.ofDays(30));
-        return traffic.find(new Traffic.Filter(null, null, null, null, null, from, null)).stream()
+        return traffic.find(Traffic.Filter.since(from, null)).stream()
                 .map(row -> row.kind().type())
                 .filter(type -> !type.isEmpty() && type.length() <= 100)
                 .distinct()

@@ -68,9 +68,7 @@ class PayloadComparison {
 
     /** Finds the receipt of the newest event of this type that the consumer has accepted and not filtered. */
     private Optional<StoredReceipt> findLastAccepted(ConsumerContract contract, String type) {
-        return traffic
-                .flushAndFind(new Traffic.Filter(contract.id(), null, null, TextFilter.escape(type), null, null, null))
-                .stream()
+        return traffic.flushAndFind(Traffic.Filter.ofEvents(contract.id(), null, TextFilter.escape(type))).stream()
                 .filter(row -> !row.kind().isOverflow() && !row.kind().filtered())
                 .max(Comparator.comparing(Traffic.Row::last))
                 .flatMap(row -> queries.findNewestOfKind(row.id(), null, Position.END, 1).stream()

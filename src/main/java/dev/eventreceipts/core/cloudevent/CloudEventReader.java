@@ -34,7 +34,7 @@ public final class CloudEventReader {
      */
     private static final Pattern NO_ENCODING = Pattern.compile("(?i)(?:identity\\b|[ \\t,])*+");
 
-    private static final EventSummary UNREADABLE = new EventSummary(null, null, null, null);
+    private static final EventSummary UNREADABLE = EventSummary.ofSource(null);
 
     private final EventRules rules;
     private final Map<String, Function<Delivery, Map<String, Object>>> webhooks;

@@ -11,6 +11,11 @@ public record EventSummary(
 
     private static final int MAX_SHOWN = 1_000;
 
+    /** The summary of an input whose other attributes could not be read. */
+    public static EventSummary ofSource(@Nullable String source) {
+        return new EventSummary(source, null, null, null);
+    }
+
     /** For reports and pages: each attribute is cut after 1,000 characters, and then ends with an ellipsis. */
     public EventSummary abbreviated() {
         return new EventSummary(abbreviate(source), abbreviate(id), abbreviate(type), abbreviate(subject));

@@ -84,7 +84,7 @@ final class ContractEvaluator {
             if (result.filters()) {
                 return accepted.contradicts(event.dataschema())
                         ? reject(accepted.dataschemaMismatch(contract.id()))
-                        : filter(accepted, condition);
+                        : Verdict.Accepted.filtered(contract, numberOf(accepted), condition);
             }
             if (result.violation() != null) {
                 ofConditions.add(result.violation());
@@ -162,19 +162,5 @@ final class ContractEvaluator {
 
     private Verdict reject(Violation violation) {
         return new Verdict.Rejected(contract.id(), List.of(violation));
-    }
-
-    private Verdict filter(AcceptedVersion accepted, Condition unmet) {
-        return new Verdict.Accepted(
-                contract.id(),
-                numberOf(accepted),
-                contract.resultVersion(),
-                "{}",
-                null,
-                null,
-                null,
-                unmet.toString(),
-                null,
-                null);
     }
 }

@@ -97,6 +97,11 @@ public record Field(
                 "needs a default, which is used for schema versions before " + since);
     }
 
+    /** A field that must be present, and may have any value of its type. */
+    public static Field required(String name, Type type, JsonPointer pointer) {
+        return new Field(name, type, pointer, List.of(), List.of(), null, null, null);
+    }
+
     private static void checkValue(String place, Type type, JsonNode value) {
         String hint = "";
         if (type == Type.STRING) {

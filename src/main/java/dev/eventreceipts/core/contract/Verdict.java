@@ -41,6 +41,20 @@ public sealed interface Verdict {
             @Nullable Object value)
             implements Verdict {
 
+        static Accepted filtered(ConsumerContract contract, long schemaVersion, Condition unmet) {
+            return new Accepted(
+                    contract.id(),
+                    schemaVersion,
+                    contract.resultVersion(),
+                    "{}",
+                    null,
+                    null,
+                    null,
+                    unmet.toString(),
+                    null,
+                    null);
+        }
+
         public boolean isFiltered() {
             return filteredBy != null;
         }

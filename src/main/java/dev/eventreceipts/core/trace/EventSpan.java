@@ -36,7 +36,7 @@ public final class EventSpan {
     private static final class Failure extends RuntimeException {
 
         Failure(String result) {
-            super(result, null, false, false);
+            super(result, /* cause */ null, /* suppression */ false, /* stack trace */ false);
         }
     }
 

@@ -53,7 +53,20 @@ public class Traffic {
             @Nullable String type,
             @Nullable String schemaVersion,
             @Nullable Instant from,
-            @Nullable Instant to) {}
+            @Nullable Instant to) {
+
+        public static Filter ofEvents(@Nullable String consumer, @Nullable String source, @Nullable String type) {
+            return new Filter(consumer, null, source, type, null, null, null);
+        }
+
+        public static Filter ofProducer(@Nullable String producer, @Nullable String type) {
+            return new Filter(null, producer, null, type, null, null, null);
+        }
+
+        public static Filter since(Instant from, @Nullable String consumer) {
+            return new Filter(consumer, null, null, null, null, from, null);
+        }
+    }
 
     /**
      * A row of the traffic table: how many receipts have one {@link ReceiptKind}, and when the first and the last were

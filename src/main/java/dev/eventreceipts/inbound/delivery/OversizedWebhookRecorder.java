@@ -65,7 +65,7 @@ class OversizedWebhookRecorder {
                     name,
                     length < 0 ? "size unknown" : length + " bytes");
         }
-        EventSummary event = new EventSummary(provider.sourceOf(null), null, null, null);
+        EventSummary event = EventSummary.ofSource(provider.sourceOf(null));
         var rejection = new ReadResult.Invalid(List.of(CloudEventReader.TOO_LARGE), event);
         receipts.record(List.of(new Candidate.Invalid(Delivery.tooLarge(name), rejection)), ReceiptRepository.TIMEOUT);
         traffic.add(Measure.REJECTED, name, 1);

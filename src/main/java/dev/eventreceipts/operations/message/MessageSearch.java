@@ -136,7 +136,7 @@ public class MessageSearch {
      * not know all sources that the event could have.
      */
     private @Nullable List<UUID> findIdsOfEvent(MessageFilter filter) {
-        var kinds = new Traffic.Filter(filter.consumer(), null, filter.source(), filter.type(), null, null, null);
+        var kinds = Traffic.Filter.ofEvents(filter.consumer(), filter.source(), filter.type());
         List<UUID> events = filter.id() == null ? null : traffic.findLowestIds(kinds, filter.id());
         return events == null ? null : ledger.findReceiptIds(events);
     }

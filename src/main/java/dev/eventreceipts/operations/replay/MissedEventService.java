@@ -164,8 +164,7 @@ public class MissedEventService implements IncidentDetector {
     }
 
     private static EventFilter periodOf(SubscriptionGap gap) {
-        return new EventFilter(
-                gap.consumer(), null, null, null, gap.from(), gap.to().plus(RECORDING_TIME));
+        return EventFilter.ofPeriod(gap.consumer(), gap.from(), gap.to().plus(RECORDING_TIME));
     }
 
     private static String causeOf(SubscriptionGap gap) {

@@ -18,4 +18,9 @@ public record ReplayPreview(
         boolean complete,
         Map<String, Long> results,
         @Nullable Instant oldest,
-        @Nullable String warning) {}
+        @Nullable String warning) {
+
+    static ReplayPreview ofRejections(long total) {
+        return new ReplayPreview(total, true, Map.of(), null, null);
+    }
+}

@@ -12,7 +12,6 @@ import dev.eventreceipts.support.job.JobService;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -98,7 +97,7 @@ public class ReplayService {
                     StringUtils.hasLength(consumer)
                             && contracts.history(consumer).revisions().isEmpty(),
                     "There is no consumer with this id.");
-            return new ReplayPreview(rejections.count(selection.openRejections()), true, Map.of(), null, null);
+            return ReplayPreview.ofRejections(rejections.count(selection.openRejections()));
         }
         ProblemType.INVALID_PARAMETER.throwIf(
                 filter.isReversed(), "The period ends before it begins. Swap the two times.");

@@ -41,7 +41,7 @@ public record Selection(
      * Selects the events of a period that a consumer has not processed. A null time leaves that end of the period open.
      */
     public static Selection ofPeriod(String consumer, @Nullable Instant from, @Nullable Instant to) {
-        return new Selection(null, new EventFilter(consumer, null, null, null, from, to));
+        return new Selection(null, EventFilter.ofPeriod(consumer, from, to));
     }
 
     /** Whether the replay may give events to this consumer, because it is not limited to another one. */
@@ -76,6 +76,10 @@ public record Selection(
             @Nullable String schemaVersion,
             @Nullable Instant from,
             @Nullable Instant to) {
+
+        static EventFilter ofPeriod(String consumer, @Nullable Instant from, @Nullable Instant to) {
+            return new EventFilter(consumer, null, null, null, from, to);
+        }
 
         /** The same events, but none that arrived at this time or later. */
         EventFilter before(Instant limit) {

@@ -225,7 +225,7 @@ public class EventTypeService {
      * are sorted by their names, which are mostly dates.
      */
     private List<Row> rows(@Nullable String producer, @Nullable String type) {
-        List<Row> rows = traffic.flushAndFind(new Traffic.Filter(null, producer, null, type, null, null, null));
+        List<Row> rows = traffic.flushAndFind(Traffic.Filter.ofProducer(producer, type));
         boolean haveNumbers = rows.stream()
                 .map(Row::kind)
                 .allMatch(kind -> kind.versionName() == null || kind.schemaVersion() != AcceptedVersion.NO_NUMBER);

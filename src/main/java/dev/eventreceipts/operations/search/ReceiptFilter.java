@@ -66,6 +66,8 @@ public record ReceiptFilter(
         @Nullable Instant receivedFrom,
         @Nullable Instant receivedTo) {
 
+    private static final ReceiptFilter ALL = forExport(null, null, null);
+
     /** The few filters that the export of events offers. */
     static ReceiptFilter forExport(@Nullable String source, @Nullable String type, @Nullable Long schemaVersion) {
         return new ReceiptFilter(
@@ -106,7 +108,7 @@ public record ReceiptFilter(
 
     /** Whether no filter is set apart from {@code from} and {@code to}. */
     boolean hasOnlyTimes() {
-        return equals(forExport(null, null, null).between(from, to));
+        return equals(ALL.between(from, to));
     }
 
     /** The part of this filter that the traffic statistics can answer. It selects {@link ReceiptKind}s. */

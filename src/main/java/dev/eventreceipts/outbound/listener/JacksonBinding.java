@@ -82,9 +82,7 @@ final class JacksonBinding implements Binding {
                     .toList();
         }
         Map<String, Field> fields = new LinkedHashMap<>();
-        fields.put(
-                WHOLE_OBJECT,
-                new Field(WHOLE_OBJECT, shape.jsonType(), object, List.of(), List.of(), null, null, null));
+        fields.put(WHOLE_OBJECT, Field.required(WHOLE_OBJECT, shape.jsonType(), object));
         for (Property property : ownProperties) {
             boolean isOrderedBy = List.of(orderedBy).contains(property.name());
             Field field = toField(property, isOrderedBy || property.isRequired());
