@@ -63,7 +63,7 @@ class IncidentDiagnosis {
 
     void describe(Group group, Model model) {
         IncidentCause cause = IncidentCause.of(group);
-        ConsumerContract contract = findContract(cause);
+        ConsumerContract contract = contractOf(cause);
         List<Rejection> newest = events.newest(cause);
         boolean isFixed = newest.stream().anyMatch(diagnosis::isFixed);
         model.addAttribute("cause", cause)
@@ -99,7 +99,7 @@ class IncidentDiagnosis {
      * contract that subscribes to the events' type from their producer. Returns null if there is none.
      */
     @Nullable
-    ConsumerContract findContract(IncidentCause cause) {
+    ConsumerContract contractOf(IncidentCause cause) {
         return contracts.freshIfAvailable().all().stream()
                 .filter(each -> cause.consumer().isEmpty()
                         ? !cause.type().isEmpty() && each.subscribesTo(cause.type(), cause.producer())
@@ -111,7 +111,7 @@ class IncidentDiagnosis {
     /** Finds out why the active contract rejects the events, and who can change that. */
     private void explain(
             IncidentCause cause, ConsumerContract contract, Rejection newest, ValidEvent event, Model model) {
-        Violation violation = contract.findIncompatibility(event);
+        Violation violation = contract.incompatibilityWith(event);
         if (violation != null) { // Its message already says how to fix the problem.
             model.addAttribute("why", violation);
             return;

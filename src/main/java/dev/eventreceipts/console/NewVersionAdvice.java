@@ -58,7 +58,7 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event) {
     }
 
     private boolean isAccepted() {
-        return contract.findVersion(event) != null;
+        return contract.findVersion(event).isPresent();
     }
 
     private static String toAttribute(List<?> values) {

@@ -83,7 +83,7 @@ class PayloadComparison {
     private static Set<JsonPointer> findUnreadable(
             ConsumerContract contract, ValidEvent event, JsonNode before, List<Violation> violations) {
         List<String> codes = violations.stream().map(Violation::code).toList();
-        boolean isUnknownVersion = contract.findVersion(event) == null;
+        boolean isUnknownVersion = contract.findVersion(event).isEmpty();
         Set<JsonPointer> pointers = new LinkedHashSet<>();
         // Only a violation names the place of a condition, or a field of a listener's nested record.
         for (Violation violation : violations) {
@@ -117,7 +117,7 @@ class PayloadComparison {
     }
 
     private static JsonPointer locate(Field field, ConsumerContract contract, ValidEvent event) {
-        return Optional.ofNullable(contract.findVersion(event))
+        return contract.findVersion(event)
                 .map(version -> version.placeOf(field, event.json()))
                 .orElseGet(() -> field.placeIn(event.json()));
     }

@@ -158,7 +158,7 @@ class RejectionDiagnosis {
      * Returns null if no difference is known.
      */
     private @Nullable String describeConflict(Rejection rejection) {
-        ProviderDefinition definition = producers.findDefinition(rejection.producer());
+        ProviderDefinition definition = producers.definitionOf(rejection.producer());
         JsonNode rejected = StrictJson.parse(rejection.delivery().body());
         EventSummary event = rejection.event();
         if (definition == null || rejected == null || event.source() == null || event.id() == null) {

@@ -129,7 +129,7 @@ public final class CloudEventReader {
     private ReadResult readBinaryMode(Delivery delivery, @Nullable String contentType) {
         RawEvent event = readHeaders(delivery, contentType);
         if (event.isMissing("specversion") && event.isMissing("id")) {
-            Invalid undeclared = findUndeclaredFormat(delivery);
+            Invalid undeclared = undeclaredFormatOf(delivery);
             if (undeclared != null) {
                 return undeclared;
             }
@@ -195,7 +195,7 @@ public final class CloudEventReader {
      * Detects a structured event or a batch that was sent without the matching content type, as Dapr does on Kafka.
      * Returns the rejection that explains the mistake, or null if the body is neither.
      */
-    private static @Nullable Invalid findUndeclaredFormat(Delivery delivery) {
+    private static @Nullable Invalid undeclaredFormatOf(Delivery delivery) {
         List<BatchItem> batch = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readArray);
         RawEvent event = batch == null || batch.isEmpty()
                 ? StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readObject)

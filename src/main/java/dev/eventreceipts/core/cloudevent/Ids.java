@@ -182,7 +182,7 @@ public final class Ids {
      */
     @SuppressWarnings("ReferenceEquality") // Comparing the trees would cost as much as hashing them.
     public static long fingerprintOfData(ValidEvent event, UUID contentId, JsonNode values) {
-        if (values == event.json() && findVersionBesideData(event) == null) {
+        if (values == event.json() && versionBesideData(event) == null) {
             return contentHash(contentId);
         }
         return contentHash(id(event.source(), event.id(), parts -> addValues(event, values, parts.text(null))));
@@ -217,7 +217,7 @@ public final class Ids {
     }
 
     private static void addContent(ValidEvent event, JsonNode data, Fingerprint parts) {
-        addValues(event, data, parts.text(findVersionBesideData(event)));
+        addValues(event, data, parts.text(versionBesideData(event)));
     }
 
     /**
@@ -225,7 +225,7 @@ public final class Ids {
      * {@code dataschema} unless the data or a provider names the version. The result is the same for every value of
      * {@code schema-version.extension}, so that a retry stays a duplicate when that setting changes.
      */
-    private static @Nullable String findVersionBesideData(ValidEvent event) {
+    private static @Nullable String versionBesideData(ValidEvent event) {
         String extension = event.attribute(ValidEvent.SCHEMA_VERSION);
         String dataschema = event.schemaVersion() == null || event.isVersionFromExtension() ? event.dataschema() : null;
         if (dataschema == null) {

@@ -43,7 +43,7 @@ public record TraceContext(String traceparent, @Nullable String tracestate) {
      * the extension wins, because a broker may have started the header's trace. Within one trace, the header wins,
      * because it names the more recent span.
      */
-    public static @Nullable TraceContext find(ValidEvent event, Delivery delivery) {
+    public static @Nullable TraceContext of(ValidEvent event, Delivery delivery) {
         TraceContext extension = read(event::attribute);
         TraceContext header = delivery.trace();
         return extension == null || (header != null && header.traceId().equals(extension.traceId()))

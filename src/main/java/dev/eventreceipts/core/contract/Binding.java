@@ -25,7 +25,7 @@ public interface Binding {
      *
      * @return null if there is no such reason. Otherwise a violation whose detail includes the fix
      */
-    default @Nullable Violation findIncompatibility(JsonNode data) {
+    default @Nullable Violation incompatibilityWith(JsonNode data) {
         return null;
     }
 

@@ -68,11 +68,11 @@ final class ConditionEvaluator {
         if (!condition.readsData()) {
             return testAttribute(condition);
         }
-        FieldReference read = part.findField(condition);
+        FieldReference read = part.fieldOf(condition);
         JsonPointer pointer = read == null
                 ? JsonPointer.compile(condition.place())
                 : accepted.placeOf(read.field(), data).append(read.member());
-        String need = findUnmetNeed(read, pointer);
+        String need = unmetNeed(read, pointer);
         if (need != null) {
             return new Result(false, violation(condition, Reason.MISSING_DATA_FIELD, nameOf(condition), need));
         }
@@ -82,12 +82,12 @@ final class ConditionEvaluator {
     }
 
     /** Checks the form of the data. A field that was not found may be hidden at any of its places. */
-    private @Nullable String findUnmetNeed(@Nullable FieldReference read, JsonPointer pointer) {
+    private @Nullable String unmetNeed(@Nullable FieldReference read, JsonPointer pointer) {
         if (read == null || !data.at(accepted.placeOf(read.field(), data)).isMissingNode()) {
-            return DataForm.findUnmetNeed(event, data, pointer);
+            return DataForm.unmetNeed(event, data, pointer);
         }
         return accepted.placesOf(read.field()).stream()
-                .flatMap(place -> Stream.ofNullable(DataForm.findUnmetNeed(event, data, place)))
+                .flatMap(place -> Stream.ofNullable(DataForm.unmetNeed(event, data, place)))
                 .findFirst()
                 .orElse(null);
     }

@@ -84,10 +84,10 @@ public record ConsumerContract(
 
     /**
      * Why the listener's code cannot read an event, however this contract is changed; null if there is no such reason.
-     * See {@link Binding#findIncompatibility}.
+     * See {@link Binding#incompatibilityWith}.
      */
-    public @Nullable Violation findIncompatibility(ValidEvent event) {
-        return new ContractEvaluator(this, event).findIncompatibility();
+    public @Nullable Violation incompatibilityWith(ValidEvent event) {
+        return new ContractEvaluator(this, event).incompatibility();
     }
 
     /** Whether a violation in this contract's verdict on an event comes from one of its {@code when} conditions. */
@@ -157,9 +157,9 @@ public record ConsumerContract(
         return versions;
     }
 
-    /** The accepted version that an event has; null if this consumer does not accept the event's version. */
-    public @Nullable AcceptedVersion findVersion(ValidEvent event) {
-        return matchVersion(event).accepted();
+    /** The accepted version that an event has; empty if this consumer does not accept the event's version. */
+    public Optional<AcceptedVersion> findVersion(ValidEvent event) {
+        return Optional.ofNullable(matchVersion(event).accepted());
     }
 
     /** An event's schema version as an integer or a name, whether or not this consumer accepts it. */
@@ -195,7 +195,7 @@ public record ConsumerContract(
      * last one for the event's type, or else the first one.
      */
     public ContractPart partFor(ValidEvent event) {
-        return partFor(event.type(), findVersion(event));
+        return partFor(event.type(), matchVersion(event).accepted());
     }
 
     ContractPart partFor(String type, @Nullable AcceptedVersion version) {

@@ -47,7 +47,7 @@ final class ContractEvaluator {
         if (versions.isEmpty()) {
             return reject(Reason.TYPE_NOT_IN_CONTRACT, contract.id() + " does not subscribe to this type.");
         }
-        Violation incompatibility = findIncompatibility();
+        Violation incompatibility = incompatibility();
         if (incompatibility != null && incompatibility.reason() == Reason.SCHEMA_VERSION_NOT_ACCEPTED) {
             return reject(incompatibility);
         }
@@ -97,8 +97,8 @@ final class ContractEvaluator {
     }
 
     @Nullable
-    Violation findIncompatibility() {
-        return part.binding() == null ? null : part.binding().findIncompatibility(event.json());
+    Violation incompatibility() {
+        return part.binding() == null ? null : part.binding().incompatibilityWith(event.json());
     }
 
     /** Whether the contract needs values from Avro data, but has no schema to decode this version. */

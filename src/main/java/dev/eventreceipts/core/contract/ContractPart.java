@@ -125,7 +125,7 @@ public record ContractPart(
      * @return null if the consumer reads no field there, or if the condition tests an attribute
      */
     @Nullable
-    FieldReference findField(Condition condition) {
+    FieldReference fieldOf(Condition condition) {
         if (!condition.readsData()) {
             return null;
         }
@@ -178,7 +178,7 @@ public record ContractPart(
                         "has both %s and %s, which no event can meet, because all conditions must hold. %s"
                                 .formatted(earlier, condition, Condition.ADVICE_ON_ALTERNATIVES));
             }
-            FieldReference read = findField(condition);
+            FieldReference read = fieldOf(condition);
             if (read != null && !condition.isNegated()) {
                 List<JsonNode> values = read.field().values();
                 ContractChecks.require(
@@ -192,8 +192,8 @@ public record ContractPart(
     }
 
     private boolean haveSamePlace(Condition one, Condition other) {
-        FieldReference read = findField(one);
-        return read == null ? one.place().equals(other.place()) : read.equals(findField(other));
+        FieldReference read = fieldOf(one);
+        return read == null ? one.place().equals(other.place()) : read.equals(fieldOf(other));
     }
 
     /** Whether this part looks at an event's data: for a field, a {@code when} condition or a JSON Schema. */

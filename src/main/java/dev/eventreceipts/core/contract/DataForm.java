@@ -22,14 +22,14 @@ final class DataForm {
      * @param data the result of {@link AcceptedVersion#read}
      * @return the end of a sentence, which begins with "needs"; null if the data has such a form
      */
-    static @Nullable String findUnmetNeed(ValidEvent event, JsonNode data, JsonPointer pointer) {
+    static @Nullable String unmetNeed(ValidEvent event, JsonNode data, JsonPointer pointer) {
         if (data.isMissingNode()) {
             return event.data() == null ? null : "needs JSON data with a media type such as application/json";
         }
         boolean isWholeData = pointer.matches();
         boolean isIndex = pointer.mayMatchElement();
         if (isWholeData || data.isNull() || data.isObject() || (data.isArray() && isIndex)) {
-            return findSerializedParent(data, pointer);
+            return serializedParentOf(data, pointer);
         }
         return "needs %s, but %s".formatted(isIndex ? "an array" : "an object", describe(data));
     }
@@ -38,7 +38,7 @@ final class DataForm {
      * Finds a nested object that was sent as a string. Other strings are normal there: Stripe sends either an object or
      * its id.
      */
-    private static @Nullable String findSerializedParent(JsonNode data, JsonPointer pointer) {
+    private static @Nullable String serializedParentOf(JsonNode data, JsonPointer pointer) {
         for (JsonPointer parent = pointer.head(); parent != null; parent = parent.head()) {
             JsonNode value = data.at(parent);
             if (value.isString() && value.stringValue().stripLeading().startsWith("{")) {

@@ -108,7 +108,7 @@ final class ProjectionBuilder {
         Adapter adapter = accepted.adapter(field.name()).orElse(null);
         JsonPointer pointer = accepted.placeOf(field, data);
         JsonNode given = data.at(pointer);
-        String need = DataForm.findUnmetNeed(event, data, pointer);
+        String need = DataForm.unmetNeed(event, data, pointer);
         if (need != null) {
             reject(Reason.MISSING_DATA_FIELD, field, pointer, need);
         } else if (given.isMissingNode()) {

@@ -117,7 +117,7 @@ final class GroupRecorder {
 
     /** Tells first deliveries, duplicates and rejections apart, and counts each duplicate in its receipt. */
     private List<RecordingResult> compareDuplicates(List<? extends Candidate> group, KnownReceipts known) {
-        ResultResolver resolver = ResultResolver.forDeliveries(known, inserter::findFirstDelivery, now);
+        ResultResolver resolver = ResultResolver.forDeliveries(known, inserter::firstDeliveryOf, now);
         List<RecordingResult> results = group.stream().map(resolver::decide).toList();
         receipts.countDuplicates(writer, resolver.duplicates(), now);
         return results;

@@ -82,7 +82,7 @@ final class KnownReceipts {
 
     /** Returns null if there is no such receipt, or if no event of the group matches it. */
     @Nullable
-    KnownReceipt find(UUID receiptId) {
+    KnownReceipt get(UUID receiptId) {
         return receipts.get(receiptId);
     }
 

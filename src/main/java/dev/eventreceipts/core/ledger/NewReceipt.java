@@ -48,7 +48,7 @@ record NewReceipt(
                 eventKey,
                 producer,
                 recordedAt,
-                TraceContext.find(candidate.event(), candidate.delivery()),
+                TraceContext.of(candidate.event(), candidate.delivery()),
                 null);
     }
 

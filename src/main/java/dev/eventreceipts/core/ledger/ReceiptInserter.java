@@ -141,7 +141,7 @@ final class ReceiptInserter {
     }
 
     /** The event that has inserted this receipt; null if the receipt is not new. */
-    Candidate.@Nullable Valid findFirstDelivery(UUID receiptId) {
+    Candidate.@Nullable Valid firstDeliveryOf(UUID receiptId) {
         Inserted receipt = inserted.get(receiptId);
         return receipt == null ? null : receipt.event();
     }

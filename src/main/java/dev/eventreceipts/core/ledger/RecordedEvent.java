@@ -116,7 +116,7 @@ public class RecordedEvent implements Sized {
         this.content = new Data();
         this.id = row.getObject("event", UUID.class);
         this.receivedAt = SqlValues.readInstant(row, "received_at");
-        this.arrivedAt = SqlValues.findInstant(row, "arrived_at");
+        this.arrivedAt = SqlValues.readNullableInstant(row, "arrived_at");
         this.dataIsJson = row.getBoolean("data_is_json");
         this.dataRemoved = row.getBoolean("data_removed");
         this.source = row.getString("source");

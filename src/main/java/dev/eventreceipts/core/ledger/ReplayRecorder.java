@@ -44,7 +44,7 @@ final class ReplayRecorder {
         inserter.insertOrFind(proposeMissing(events, known), known);
         replaceFiltered(proposeReplacements(events, known), known);
 
-        ResultResolver resolver = ResultResolver.forReplay(known, inserter::findFirstDelivery);
+        ResultResolver resolver = ResultResolver.forReplay(known, inserter::firstDeliveryOf);
         return events.stream().map(resolver::decide).toList();
     }
 
@@ -58,7 +58,7 @@ final class ReplayRecorder {
         missing.putAll(proposeReplacements(events, known));
         missing.values().forEach(receipt -> known.add(receipt.asRecorded()));
 
-        ResultResolver resolver = ResultResolver.forReplay(known, inserter::findFirstDelivery);
+        ResultResolver resolver = ResultResolver.forReplay(known, inserter::firstDeliveryOf);
         return events.stream()
                 .map(event -> resolver.decide(event).withNewReceipts(missing.keySet()))
                 .toList();
@@ -94,7 +94,7 @@ final class ReplayRecorder {
         Map<UUID, NewReceipt> proposed = new HashMap<>();
         for (Candidate.Valid event : events) {
             for (Verdict.Accepted verdict : event.acceptances()) {
-                KnownReceipt old = known.find(event.receiptId(verdict));
+                KnownReceipt old = known.get(event.receiptId(verdict));
                 if (old == null || known.isErased(event)) {
                     continue;
                 }
@@ -123,7 +123,7 @@ final class ReplayRecorder {
         Map<UUID, ReceiptKind> actualKinds = new HashMap<>();
         for (Filtered filtered : locked) {
             NewReceipt receipt = Objects.requireNonNull(proposed.get(filtered.id()));
-            KnownReceipt old = Objects.requireNonNull(known.find(filtered.id()));
+            KnownReceipt old = Objects.requireNonNull(known.get(filtered.id()));
             if (old.dataRemoved()) { // The outbox message needs the data. The replayed rejection still has it.
                 receipts.restoreData(writer, receipt, now);
             }

@@ -94,7 +94,7 @@ final class ResultResolver {
         List<Entry> entries = new ArrayList<>();
         List<RejectionDetails> rejections = new ArrayList<>();
         for (Verdict verdict : event.verdicts()) {
-            KnownReceipt receipt = known.find(event.receiptId(verdict));
+            KnownReceipt receipt = known.get(event.receiptId(verdict));
             if (receipt != null && isFirstDelivery(event, receipt)) {
                 entries.add(Entry.ofFirstDelivery(receipt.view()));
             } else if (receipt != null && countsAsDuplicate(event, receipt, verdict)) {

@@ -61,7 +61,7 @@ public class StoredReceipt implements Sized {
     public StoredReceipt(ResultSet row, EventOutcome outcome) throws SQLException {
         this.id = row.getObject("receipt", UUID.class);
         this.recordedAt = SqlValues.readInstant(row, "recorded_at");
-        this.lastDuplicateAt = SqlValues.findInstant(row, "last_duplicate_at");
+        this.lastDuplicateAt = SqlValues.readNullableInstant(row, "last_duplicate_at");
         this.duplicates = row.getLong("duplicates");
         this.kind = row.getLong("kind");
         this.schemaVersion = row.getLong("schema_version");

@@ -70,7 +70,7 @@ public class ProducerRegistry {
     }
 
     /** How a provider's webhooks look; null unless the producer is a provider. */
-    public @Nullable ProviderDefinition findDefinition(@Nullable String name) {
+    public @Nullable ProviderDefinition definitionOf(@Nullable String name) {
         return findProvider(name).map(Provider::definition).orElse(null);
     }
 

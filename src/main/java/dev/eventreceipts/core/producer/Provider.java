@@ -4,6 +4,7 @@ import dev.eventreceipts.core.provider.ProviderDefinition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ public record Provider(
 
     @Override
     public boolean maySend(String source) {
-        return Producer.super.maySend(source) || findTenant(source) != null;
+        return Producer.super.maySend(source) || findTenant(source).isPresent();
     }
 
     @Override
@@ -51,10 +52,10 @@ public record Provider(
         return tenant == null ? sources.get(0) : sources.get(0) + "/" + tenant;
     }
 
-    /** The tenant that a source belongs to; null for the provider's own source, and for those of other producers. */
-    public @Nullable String findTenant(String source) {
+    /** The tenant that a source belongs to; empty for the provider's own source, and for those of other producers. */
+    public Optional<String> findTenant(String source) {
         String prefix = sourceOf("");
-        return source.startsWith(prefix) ? source.substring(prefix.length()) : null;
+        return source.startsWith(prefix) ? Optional.of(source.substring(prefix.length())) : Optional.empty();
     }
 
     /** The URL that the provider includes in its signature, if any. A tenant's name is appended to the path. */

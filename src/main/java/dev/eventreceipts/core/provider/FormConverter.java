@@ -47,7 +47,7 @@ final class FormConverter {
      * Returns the JSON object or array in a form's only field, which is how Slack and GitHub send JSON. Returns null
      * for any other form.
      */
-    private static byte @Nullable [] findEmbeddedJson(byte[] form) {
+    private static byte @Nullable [] embeddedJsonOf(byte[] form) {
         List<String> values = fields(ByteStrings.of(form)).values().stream()
                 .flatMap(List::stream)
                 .toList();
@@ -61,7 +61,7 @@ final class FormConverter {
      * result is an object with a member for each field.
      */
     static byte[] toJson(byte[] form) {
-        return Objects.requireNonNullElseGet(findEmbeddedJson(form), () -> toJson(fields(ByteStrings.of(form))));
+        return Objects.requireNonNullElseGet(embeddedJsonOf(form), () -> toJson(fields(ByteStrings.of(form))));
     }
 
     static byte[] toJson(MultiValueMap<String, String> fields) {

@@ -267,7 +267,7 @@ public final class IncomingWebhook {
 
     /** Describes the first required placeholder of these templates that has no value; null if all have one. */
     @Nullable
-    String findMissing(@Nullable Template... templates) {
+    String firstMissing(@Nullable Template... templates) {
         return Stream.of(templates)
                 .flatMap(Stream::ofNullable)
                 .flatMap(Template::requiredPlaceholders)

@@ -140,16 +140,16 @@ public final class SignatureVerifier {
         String given = request.text(scheme.from());
         byte[] signed = scheme.sendsSecret() ? new byte[0] : request.bytes(scheme.content());
         if (given == null || signed == null) {
-            return missing(scheme, request.findMissing(scheme.from(), scheme.content()));
+            return missing(scheme, request.firstMissing(scheme.from(), scheme.content()));
         }
         if (keys.stream().noneMatch(key -> matches(scheme, key, given, signed))) {
             return new Failure("wrong-signature", "No configured secret matches. " + describeExpected(scheme));
         }
         // The timestamp may be in the body, which is parsed only after its signature has matched.
         if (timestamp != null && request.text(timestamp) == null) {
-            return missing(scheme, request.findMissing(timestamp));
+            return missing(scheme, request.firstMissing(timestamp));
         }
-        String ambiguous = scheme.sendsSecret() ? null : SignedText.findAmbiguous(scheme, request);
+        String ambiguous = scheme.sendsSecret() ? null : SignedText.ambiguousPlaceholder(scheme, request);
         if (ambiguous != null) {
             String detail = "The signed text %s could be read in another way. %s must be one value without separators,"
                     + " unless the provider definition names it as timestamp or free-text.";

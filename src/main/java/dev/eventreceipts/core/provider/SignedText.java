@@ -34,7 +34,7 @@ final class SignedText {
      *
      * @return its placeholder; null if there is none
      */
-    static @Nullable String findAmbiguous(SignatureScheme scheme, IncomingWebhook request) {
+    static @Nullable String ambiguousPlaceholder(SignatureScheme scheme, IncomingWebhook request) {
         Template content = scheme.content();
         List<Placeholder> values = content.placeholders();
         int free = values.stream().map(Placeholder::text).toList().indexOf(scheme.freeText());

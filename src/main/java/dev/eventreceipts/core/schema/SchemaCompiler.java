@@ -174,7 +174,7 @@ final class SchemaCompiler {
             Part part = resolver.resolve(place, reference);
             requireSchema(part, place);
             target = compilePart(part, draft);
-            isDynamic = !getKeyword().equals("$ref") && part.equals(findDynamicAnchor(part));
+            isDynamic = !getKeyword().equals("$ref") && part.equals(dynamicAnchor(part));
         }
 
         @Override
@@ -182,14 +182,14 @@ final class SchemaCompiler {
             if (execution instanceof LimitedExecution limited && limited.skipsReference()) {
                 return; // Otherwise, a recursive union would take exponential time.
             }
-            Objects.requireNonNull(isDynamic ? findOutermost(execution) : target)
+            Objects.requireNonNull(isDynamic ? outermostAnchor(execution) : target)
                     .validate(execution, value, root, path);
         }
 
         /** Finds the first resource on the way here that has the dynamic anchor (Core 2020-12, section 8.2.3.2). */
-        private @Nullable Schema findOutermost(ExecutionContext execution) {
+        private @Nullable Schema outermostAnchor(ExecutionContext execution) {
             for (Schema entered : execution.getEvaluationSchema()) {
-                Part anchor = findDynamicAnchor(partOf(entered));
+                Part anchor = dynamicAnchor(partOf(entered));
                 if (anchor != null) {
                     return dynamicAnchors.get(anchor);
                 }
@@ -197,8 +197,8 @@ final class SchemaCompiler {
             return target;
         }
 
-        private @Nullable Part findDynamicAnchor(Part from) {
-            return from.file().findDynamicAnchor(from, reference.fragment());
+        private @Nullable Part dynamicAnchor(Part from) {
+            return from.file().dynamicAnchor(from, reference.fragment());
         }
     }
 }

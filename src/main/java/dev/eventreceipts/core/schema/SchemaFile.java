@@ -202,7 +202,7 @@ public final class SchemaFile {
     }
 
     @Nullable
-    Part findDynamicAnchor(Part from, String name) {
+    Part dynamicAnchor(Part from, String name) {
         return dynamicAnchors.get(from.resource() + "#" + name);
     }
 

@@ -1,6 +1,5 @@
 package dev.eventreceipts.core.schema;
 
-import com.networknt.schema.Error;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SchemaRegistryConfig;
@@ -51,20 +50,14 @@ final class SchemaSyntax {
     static void check(Part part, SchemaDraft draft) {
         JsonNode copy = part.node().deepCopy();
         prepare(copy, part);
-        Error deepest =
-                METASCHEMAS
-                        .getSchema(
-                                SchemaLocation.of(SchemaDialects.standard(draft).getId()))
-                        .validate(copy)
-                        .stream()
-                        .max(Comparator.comparingInt(
-                                error -> error.getInstanceLocation().getNameCount()))
-                        .orElse(null);
-        if (deepest != null) {
-            throw part.at(part.pointer() + deepest.getInstanceLocation())
-                    .invalid("this is not valid in %s (%s). Correct it, or name another draft in $schema"
-                            .formatted(draft.title, deepest.getMessage()));
-        }
+        METASCHEMAS.getSchema(SchemaLocation.of(SchemaDialects.standard(draft).getId())).validate(copy).stream()
+                .max(Comparator.comparingInt(
+                        error -> error.getInstanceLocation().getNameCount()))
+                .ifPresent(deepest -> {
+                    throw part.at(part.pointer() + deepest.getInstanceLocation())
+                            .invalid("this is not valid in %s (%s). Correct it, or name another draft in $schema"
+                                    .formatted(draft.title, deepest.getMessage()));
+                });
     }
 
     /** Removes what the metaschema should not see, and checks the patterns, which the metaschema cannot do. */

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -131,15 +132,15 @@ public class Traffic {
      * Finds where the receipts of an event may be if its source is unknown. For each source that matches the filter,
      * returns the {@linkplain Ids#lowest(String, String) start of the id range} for that source and this event id.
      *
-     * @return null if there are too many sources to know them all
+     * @return no list if there are too many sources to know them all
      */
-    public @Nullable List<UUID> findLowestIds(Filter filter, String id) {
+    public Optional<List<UUID>> findLowestIds(Filter filter, String id) {
         if (filter.source != null) {
-            return List.of(Ids.lowest(filter.source, id));
+            return Optional.of(List.of(Ids.lowest(filter.source, id)));
         }
         List<ReceiptKind> kinds = find(filter).stream().map(Row::kind).toList();
         var ids = kinds.stream().map(ReceiptKind::source).distinct().map(source -> Ids.lowest(source, id));
-        return kinds.stream().allMatch(ReceiptKind::hasOneSource) ? ids.toList() : null;
+        return kinds.stream().allMatch(ReceiptKind::hasOneSource) ? Optional.of(ids.toList()) : Optional.empty();
     }
 
     /**

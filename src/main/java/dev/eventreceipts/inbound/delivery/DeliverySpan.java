@@ -33,7 +33,7 @@ final class DeliverySpan {
     private static EventSpan start(ObservationRegistry registry, Candidate candidate) {
         Delivery delivery = candidate.delivery();
         if (candidate instanceof Candidate.Valid valid) {
-            TraceContext parent = TraceContext.find(valid.event(), delivery);
+            TraceContext parent = TraceContext.of(valid.event(), delivery);
             String consumers = String.join(",", valid.consumers());
             return new EventSpan(registry, "delivery", valid.event().summary(), consumers, parent);
         }

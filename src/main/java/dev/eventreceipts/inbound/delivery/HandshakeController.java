@@ -1,10 +1,10 @@
 package dev.eventreceipts.inbound.delivery;
 
-import dev.eventreceipts.core.producer.Producer;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import io.swagger.v3.oas.annotations.Hidden;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.ResponseEntity;
@@ -34,13 +34,13 @@ class HandshakeController {
         // Azure Event Grid sends this handshake. The response headers grant the permission, not the status
         // (CloudEvents webhooks 1.0.2 section 4).
         ResponseEntity.HeadersBuilder<?> response = ResponseEntity.ok().header(HttpHeaders.ALLOW, "POST, OPTIONS");
-        Producer producer =
-                origin == null ? null : producers.findByOrigin(origin).orElse(null);
-        if (origin != null && producer != null) {
+        if (origin != null) {
+producers.findByOrigin(origin).ifPresent(producer -> {
             response.header("WebHook-Allowed-Origin", origin);
             response.header(
                     "WebHook-Allowed-Rate", Objects.toString(producer.access().eventsPerMinute(), "*"));
-        }
+        });
+}
         return response.build();
     }
 }

@@ -143,7 +143,7 @@ public class ProducerAuthentication {
                             + " any credentials, set event-receipts.trust-localhost=true.");
         }
         List<CloudEventsProducer> candidates = producers.cloudEventsProducers();
-        CloudEventsProducer tokenOwner = findTokenOwner(request, candidates);
+        CloudEventsProducer tokenOwner = tokenOwnerOf(request, candidates);
 
         if (tokenOwner == null) {
             List<CloudEventsProducer> signers = candidates.stream()
@@ -237,7 +237,7 @@ public class ProducerAuthentication {
     void verifyWebhook(Provider provider, List<String> secrets, HttpServletRequest request, IncomingWebhook webhook) {
         boolean isSigned = provider.definition().signature() != null;
         boolean needsToken = provider.access().needsToken() || !isSigned;
-        if (needsToken && findTokenOwner(request, List.of(provider)) == null) {
+        if (needsToken && tokenOwnerOf(request, List.of(provider)) == null) {
             throw unauthorized(request, "no-credentials", "Send the token of " + provider.name() + ".");
         }
         if (isSigned) {
@@ -268,7 +268,7 @@ public class ProducerAuthentication {
      * @return null if the request has no token
      * @throws ProblemException with 401 if no candidate owns any of the request's tokens
      */
-    private <T extends Producer> @Nullable T findTokenOwner(HttpServletRequest request, List<T> candidates) {
+    private <T extends Producer> @Nullable T tokenOwnerOf(HttpServletRequest request, List<T> candidates) {
         boolean hasToken = false;
         for (T candidate : candidates) {
             String header = candidate.access().tokenHeader();
@@ -313,15 +313,14 @@ public class ProducerAuthentication {
                 .filter(each -> !candidates.contains(each))
                 .toList();
         for (String token : readTokens(request)) {
-            Producer owner = findOwner(token, others).orElse(null);
-            if (owner != null) {
+            findOwner(token, others).ifPresent(owner -> {
                 String path = owner instanceof Provider ? "/webhooks/" + owner.name() : "/events";
                 activity.noteWrongCredentials(owner instanceof Provider ? owner.name() : null);
                 throw unauthorized(
                         request,
                         "wrong-token",
                         "This is the token of %s, which must send to %s.".formatted(owner.name(), Links.to(path)));
-            }
+            });
         }
     }
 

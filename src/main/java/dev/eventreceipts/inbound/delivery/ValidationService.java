@@ -13,7 +13,7 @@ import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.Rejection;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import org.springframework.stereotype.Component;
 import org.springframework.util.StringUtils;
 
@@ -117,7 +117,7 @@ public class ValidationService {
         if (read instanceof ReadResult.Invalid invalid) {
             return List.of(new Candidate.Invalid(delivery, invalid));
         }
-        ProviderDefinition provider = producers.findDefinition(delivery.producer());
+        ProviderDefinition provider = producers.definitionOf(delivery.producer());
         List<Candidate> candidates = new ArrayList<>();
         for (ReadResult.Item item : read.events()) {
             List<Verdict> verdicts = snapshot.verdicts(item.event(), delivery.producer());
@@ -163,14 +163,14 @@ public class ValidationService {
                     .sum();
         }
 
-        /** Finds an event whose source the producer may not use; null if there is none. */
-        ReadResult.@Nullable Invalid findForeignSource() {
+        /** Finds an event whose source the producer may not use. */
+        Optional<ReadResult.Invalid> findForeignSource() {
             for (Checked part : parts) {
                 if (part.read() instanceof ReadResult.Invalid invalid && invalid.hasForeignSource()) {
-                    return invalid;
+                    return Optional.of(invalid);
                 }
             }
-            return null;
+            return Optional.empty();
         }
     }
 }

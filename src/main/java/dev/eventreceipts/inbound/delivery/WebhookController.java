@@ -197,7 +197,7 @@ class WebhookController {
         List<RecordingResult> results = webhooks.receive(
                 endpoint.provider(), endpoint.tenant(), endpoint.secrets(), webhook, readHeaders(request), trace);
 
-        ProviderDefinition.Answer expected = definition.findAnswer(webhook);
+        ProviderDefinition.Answer expected = definition.answerTo(webhook);
         if (expected == null || Preferences.from(request).wantsFullResponse()) {
             return DeliveryResponseFactory.respondToWebhook(results);
         }

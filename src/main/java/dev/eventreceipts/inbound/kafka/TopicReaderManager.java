@@ -69,7 +69,7 @@ class TopicReaderManager implements SmartLifecycle {
                     settings.createConsumerFactory(topic, group),
                     new RecordListener(
                             topic,
-                            producers.findDefinition(topic.producer()),
+                            producers.definitionOf(topic.producer()),
                             chunk -> deliveries.storeAll(chunk, ReceiptRepository.TIMEOUT)),
                     new OffsetManager(topic, settings.offsetReset(), activity, guard),
                     guard));

@@ -51,7 +51,7 @@ public record Backlog(
     public record Failure(Cause cause, @Nullable MessageView newest) {}
 
     /** When the next probe is due; null unless the circuit breaker is open and that time is still ahead. */
-    public @Nullable Instant findNextProbe() {
+    public @Nullable Instant nextProbeAt() {
         return circuitBreakerOpen && nextAttemptAt != null && nextAttemptAt.isAfter(Instant.now())
                 ? nextAttemptAt
                 : null;

@@ -18,6 +18,7 @@ import dev.eventreceipts.support.query.Search;
 import dev.eventreceipts.support.query.TextFilter;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -70,12 +71,10 @@ public class MessageSearch {
                 Conditions.equal("receipt.event.source", filter.source()),
                 Conditions.equal("receipt.event.eventId", filter.id()));
         Search<OutboxMessage> search = messages.search().where(conditions).between(filter.from(), filter.to());
-        List<UUID> ids = findIdsOfEvent(filter);
-        if (ids != null) {
-            return search.among(ids);
-        }
-        return search.inSlicesOf(
-                findRanges(filter, states), Match.class, match -> new Position(match.changedAt(), match.id()));
+        return findIdsOfEvent(filter)
+                .map(search::among)
+                .orElseGet(() -> search.inSlicesOf(
+                        findRanges(filter, states), Match.class, match -> new Position(match.changedAt(), match.id())));
     }
 
     /** The two attributes that determine a message's position in the listing. */
@@ -132,12 +131,13 @@ public class MessageSearch {
     }
 
     /**
-     * The ids of the messages for the filter's event. Null if the filter has no event id, or if {@link Traffic} does
-     * not know all sources that the event could have.
+     * The ids of the messages for the filter's event. There is no list if the filter has no event id, or if
+     * {@link Traffic} does not know all sources that the event could have.
      */
-    private @Nullable List<UUID> findIdsOfEvent(MessageFilter filter) {
+    private Optional<List<UUID>> findIdsOfEvent(MessageFilter filter) {
         var kinds = Traffic.Filter.ofEvents(filter.consumer(), filter.source(), filter.type());
-        List<UUID> events = filter.id() == null ? null : traffic.findLowestIds(kinds, filter.id());
-        return events == null ? null : ledger.findReceiptIds(events);
+        return Optional.ofNullable(filter.id())
+                .flatMap(id -> traffic.findLowestIds(kinds, id))
+                .map(ledger::findReceiptIds);
     }
 }

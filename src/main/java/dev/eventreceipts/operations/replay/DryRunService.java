@@ -135,7 +135,7 @@ public class DryRunService {
         Iterator<ReadResult> parts = batch.isEmpty()
                 ? List.of(whole).iterator()
                 : batch.stream().map(validation::validate).iterator();
-        ProviderDefinition provider = producers.findDefinition(rejection.producer());
+        ProviderDefinition provider = producers.definitionOf(rejection.producer());
         List<Candidate.Valid> validEvents = new ArrayList<>();
         List<EventSummary> invalidEvents = new ArrayList<>();
         while (parts.hasNext()) {

@@ -331,7 +331,7 @@ class EventReplayer {
                         empty,
                         List.of(consumer.verdict(event)),
                         snapshot,
-                        producers.findDefinition(recorded.producer()))
+                        producers.definitionOf(recorded.producer()))
                 .withArrival(recorded.arrivedAt());
     }
 

@@ -129,7 +129,7 @@ public class RejectionResolver {
      * because one copy can be rejected after the other's receipt got its timestamp, but before it was committed.
      */
     private Instant earliestResolvingTime(LastRejection last) {
-        ProviderDefinition provider = producers.findDefinition(last.producer());
+        ProviderDefinition provider = producers.definitionOf(last.producer());
         boolean mayBeCopy = provider != null
                 && provider.sameIdInAllVersions()
                 && last.consumer() != null

@@ -172,7 +172,7 @@ class ReplayJobKind implements JobKind<Selection> {
         } while (cursor != null && !deadline.hasPassed());
         String warning = Stream.of(
                         describeHandlers(consumer.id(), handlers, cursor == null || gaps.isEmpty()),
-                        findWarning(consumer.id()))
+                        warningFor(consumer.id()))
                 .filter(Objects::nonNull)
                 .collect(Collectors.joining(" "));
         return new ReplayPreview(counted.size(), cursor == null, results, oldest, warning.isEmpty() ? null : warning);
@@ -196,7 +196,7 @@ class ReplayJobKind implements JobKind<Selection> {
      * @return null if no consumer of the same events disappeared when this one began
      */
     @Nullable
-    String findWarning(String consumer) {
+    String warningFor(String consumer) {
         List<String> predecessors = contracts.findPredecessors(consumer, clock.instant());
         if (predecessors.isEmpty()) {
             return null;

@@ -71,7 +71,7 @@ public class ReplayService {
         if (change.endsGap() || events.isEmpty()) { // MissedEventService reports a gap with its period.
             return;
         }
-        String warning = steps.findWarning(change.consumer());
+        String warning = steps.warningFor(change.consumer());
         if (warning != null) {
             log.warn("The consumer {} is new, or its types, from or when have changed. {}", change.consumer(), warning);
         } else {

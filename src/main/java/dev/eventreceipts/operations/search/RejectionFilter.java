@@ -6,6 +6,7 @@ import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.support.query.Conditions;
 import dev.eventreceipts.support.query.TextFilter;
+import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
@@ -99,10 +100,11 @@ public record RejectionFilter(
         ProblemType.INVALID_PARAMETER.throwIf(
                 state != null && !state.matches("rejected|contract-update-required"),
                 "state must be rejected or contract-update-required. For open rejections, use resolution.");
-        Resolution wanted =
-                resolution == null ? null : Resolution.fromText(resolution).orElse(null);
-        ProblemType.INVALID_PARAMETER.throwIf(
-                resolution != null && wanted == null, "resolution must be open, resolved or dismissed.");
+        Resolution wanted = resolution == null
+                ? null
+                : Resolution.fromText(resolution)
+                        .orElseThrow(() -> new ProblemException(
+                                ProblemType.INVALID_PARAMETER, "resolution must be open, resolved or dismissed."));
         return Specification.allOf(
                 source != null && id != null ? RecordedEvent.isAbout("", source, id) : Conditions.equal("eventId", id),
                 Rejection.hasSource(source),

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link WebhookListener} methods with one id. They are one consumer, and an event's type and version choose among
@@ -73,13 +72,12 @@ final class Listener implements Handler {
                                             second.part().describeEvents()),
                     "Give them different types or versions; a different when or dataschema is not enough. Use another id only for other work on the same events, never for another version.");
         }
-        String attribute = findDifferentAttribute(first, second);
-        if (attribute != null) {
+        findDifferentAttribute(first, second).ifPresent(attribute -> {
             throw new InvalidSetupException(
                     both + "but differ in " + attribute + ".",
                     "Methods with one id are one consumer, so only their type, versions, dataschema and when may differ. Give both the same "
                             + attribute + ".");
-        }
+        });
         one.findForgottenWhen(other).ifPresent(problem -> {
             throw new InvalidSetupException(both + "but the attribute when " + problem + ".");
         });
@@ -93,13 +91,12 @@ final class Listener implements Handler {
         }
     }
 
-    private static @Nullable String findDifferentAttribute(ListenerMethod first, ListenerMethod second) {
+    private static Optional<String> findDifferentAttribute(ListenerMethod first, ListenerMethod second) {
         Map<String, Object> others = attributesOfConsumer(second);
         return attributesOfConsumer(first).entrySet().stream()
                 .filter(attribute -> !attribute.getValue().equals(others.get(attribute.getKey())))
                 .map(Map.Entry::getKey)
-                .findFirst()
-                .orElse(null);
+                .findFirst();
     }
 
     /** The attributes that belong to the consumer, and not to one of its methods. */

@@ -17,7 +17,6 @@ import dev.eventreceipts.core.provider.PayloadStyle;
 import dev.eventreceipts.core.schema.InvalidContractException;
 import dev.eventreceipts.support.host.Host;
 import java.lang.reflect.Type;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -75,7 +74,7 @@ final class ListenerContractFactory {
                 annotation.id(),
                 List.of(annotation.from()),
                 parseResultVersion(annotation.resultVersion()),
-                findOrdering(annotation),
+                orderingOf(annotation),
                 annotation.id(),
                 List.of(part));
     }
@@ -107,7 +106,7 @@ final class ListenerContractFactory {
         }
     }
 
-    private static @Nullable Ordering findOrdering(WebhookListener annotation) {
+    private static @Nullable Ordering orderingOf(WebhookListener annotation) {
         String by = annotation.orderBy().isEmpty() ? null : annotation.orderBy();
         if (annotation.key().isEmpty()) {
             Assert.isTrue(
@@ -123,17 +122,13 @@ final class ListenerContractFactory {
         if (annotation.from().length == 0) {
             return readsOnlyNotifications(annotation) ? List.of() : configured.all();
         }
-        List<Producer> producers = new ArrayList<>();
-        for (String name : annotation.from()) {
-            Producer producer = configured.find(name).orElse(null);
-            if (producer == null) {
-                throw new IllegalArgumentException(
-                        "there is no producer %1$s. Set event-receipts.producers.%1$s.secrets, or name one of %2$s"
-                                .formatted(name, configured.names()));
-            }
-            producers.add(producer);
-        }
-        return producers;
+        return Stream.of(annotation.from())
+                .map(name -> configured
+                        .find(name)
+                        .orElseThrow(() -> new IllegalArgumentException(
+                                "there is no producer %1$s. Set event-receipts.producers.%1$s.secrets, or name one of %2$s"
+                                        .formatted(name, configured.names()))))
+                .toList();
     }
 
     private static boolean readsOnlyNotifications(WebhookListener annotation) {

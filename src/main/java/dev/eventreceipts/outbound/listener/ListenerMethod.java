@@ -92,7 +92,7 @@ final class ListenerMethod {
                     "its batchSize resolves to nothing. Set the property, or give the placeholder a default such as 1");
             this.parameters = findParameters();
             ConsumerContract contract =
-                    ListenerContractFactory.declare(annotation, findPayloadType(), findStripeTypes(), producers, host);
+                    ListenerContractFactory.declare(annotation, payloadType(), findStripeTypes(), producers, host);
             this.declared = readsBody() ? contract.withReadsBody() : contract;
         } catch (IllegalArgumentException e) {
             throw misconfigured(e.getMessage());
@@ -175,7 +175,7 @@ final class ListenerMethod {
         return limits.batchSize() != null;
     }
 
-    private @Nullable Type findPayloadType() {
+    private @Nullable Type payloadType() {
         List<Type> payloads = new ArrayList<>();
         for (ResolvableType type : parameters) {
             Class<?> raw = type.toClass();

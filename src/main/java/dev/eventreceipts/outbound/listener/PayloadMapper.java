@@ -121,18 +121,18 @@ final class PayloadMapper {
 
         @Override
         public @Nullable Boolean hasRequiredMarker(MapperConfig<?> config, AnnotatedMember member) {
-            Parameter parameter = findCheckedParameter(member);
+            Parameter parameter = checkedParameterOf(member);
             boolean isRequired = parameter != null && !isOptional(member, parameter);
             return isRequired ? Boolean.TRUE : null; // Null leaves the decision to Jackson's annotations.
         }
 
         @Override
         public JsonSetter.Value findSetterInfo(MapperConfig<?> config, Annotated member) {
-            Parameter parameter = findCheckedParameter(member);
+            Parameter parameter = checkedParameterOf(member);
             if (parameter == null) {
                 return JsonSetter.Value.empty();
             }
-            var field = findField(parameter);
+            var field = fieldOf(parameter);
             AnnotatedType written = field == null ? parameter.getAnnotatedType() : field.getAnnotatedType();
             boolean allowsNullItems = hasNullableItems(written) || hasItemsThatIncludeNull(member.getType());
             JsonSetter.Value declared = JsonSetter.Value.from(member.getAnnotation(JsonSetter.class));
@@ -142,7 +142,7 @@ final class PayloadMapper {
                     .withOverrides(declared);
         }
 
-        private static @Nullable Parameter findCheckedParameter(Annotated member) {
+        private static @Nullable Parameter checkedParameterOf(Annotated member) {
             if (!(member instanceof AnnotatedParameter parameter)
                     || !(parameter.getMember() instanceof Executable creator)) {
                 return null;
@@ -167,7 +167,7 @@ final class PayloadMapper {
             if (ignored != null && List.of(ignored.value()).contains(parameter.getName())) {
                 return true;
             }
-            var field = findField(parameter); // Java cannot put @JsonIgnore on a parameter.
+            var field = fieldOf(parameter); // Java cannot put @JsonIgnore on a parameter.
             return field != null && field.isAnnotationPresent(JsonIgnore.class);
         }
 
@@ -180,7 +180,7 @@ final class PayloadMapper {
         }
 
         private static boolean isOptional(Annotated member, Parameter parameter) {
-            var field = findField(parameter);
+            var field = fieldOf(parameter);
             return member.getRawType().getName().startsWith("java.util.Optional") // also OptionalInt
                     || Nullness.forParameter(parameter) == Nullness.NULLABLE
                     || (field != null && Nullness.forField(field) == Nullness.NULLABLE);
@@ -190,7 +190,7 @@ final class PayloadMapper {
          * Finds the field with the parameter's name, in order to read its annotations. A record's fields inherit the
          * annotations of its components, but the parameters of an explicit constructor do not.
          */
-        private static java.lang.reflect.@Nullable Field findField(Parameter parameter) {
+        private static java.lang.reflect.@Nullable Field fieldOf(Parameter parameter) {
             return ReflectionUtils.findField(
                     parameter.getDeclaringExecutable().getDeclaringClass(), parameter.getName());
         }

@@ -332,7 +332,7 @@ final class ShapeFactory {
     }
 
     private Property toProperty(JavaType owner, SettableBeanProperty property, String name, Reading reading) {
-        At at = findAt(owner, property, name);
+        At at = atAnnotationOf(owner, property, name);
         checkAt(at, reading, owner, name);
         List<PropertyName> aliases = property.findAliases(context.getConfig());
         Assert.isTrue(
@@ -350,7 +350,7 @@ final class ShapeFactory {
                 name, property.getName(), pointers.toList(), at != null, isRequired, forProperty(property, reading));
     }
 
-    private static @Nullable At findAt(JavaType owner, SettableBeanProperty property, String name) {
+    private static @Nullable At atAnnotationOf(JavaType owner, SettableBeanProperty property, String name) {
         var field = ReflectionUtils.findField(owner.getRawClass(), name); // A builder lacks the field's annotations.
         if (field != null && field.isAnnotationPresent(At.class)) {
             return field.getAnnotation(At.class);

@@ -113,7 +113,7 @@ final class StripeBinding implements Binding {
     }
 
     @Override
-    public @Nullable Violation findIncompatibility(JsonNode data) {
+    public @Nullable Violation incompatibilityWith(JsonNode data) {
         String version = data.path("api_version").stringValue("");
         if (!READABLE.covers(StringNode.valueOf(version))) {
             return new Violation(
@@ -121,7 +121,7 @@ final class StripeBinding implements Binding {
                     "%s uses %s, which reads only the API version %s. %s"
                             .formatted(consumer, SDK, READABLE.name(), describeFix(version)));
         }
-        StripeObject object = findObject(data);
+        StripeObject object = objectOf(data);
         if (object == null || object instanceof StripeRawJsonObject) {
             return rejectObject("uses " + SDK + ", which cannot read the event's object. Upgrade stripe-java. If you"
                     + " wrote the event yourself, check its values, and that the object has the member \"object\"");
@@ -163,10 +163,10 @@ final class StripeBinding implements Binding {
 
     /** The argument for one of the SDK's types, from an event that the contract has accepted. */
     static Object read(Class<?> type, JsonNode data) {
-        return type == Event.class ? toEvent(data) : Objects.requireNonNull(findObject(data));
+        return type == Event.class ? toEvent(data) : Objects.requireNonNull(objectOf(data));
     }
 
-    private static @Nullable StripeObject findObject(JsonNode data) {
+    private static @Nullable StripeObject objectOf(JsonNode data) {
         try {
             return toEvent(data).getDataObjectDeserializer().getObject().orElse(null);
         } catch (RuntimeException e) { // The SDK throws many kinds, and their messages may quote the payload.
@@ -195,7 +195,7 @@ final class StripeBinding implements Binding {
         String release = dot < 0 ? "" : API_VERSION.substring(dot);
         ObjectNode probe = JsonNodeFactory.instance.objectNode().put("api_version", "2000-01-01" + release);
         probe.putObject("data").putObject("object").put("object", "balance");
-        return findObject(probe) != null ? "*" + release : API_VERSION;
+        return objectOf(probe) != null ? "*" + release : API_VERSION;
     }
 
     private static String readConstant(String name) {

@@ -39,7 +39,7 @@ final class Forwarder {
 
     /** The tenant of the message's event; empty if the event arrived at the provider's URL without a tenant. */
     String tenantOf(OutboxMessage message) {
-        return Objects.toString(provider.findTenant(message.receipt().event().source()), "");
+        return provider.findTenant(message.receipt().event().source()).orElse("");
     }
 
     /** @throws IllegalArgumentException if the event has no stored request, or cannot be signed */
@@ -52,7 +52,7 @@ final class Forwarder {
                 "This target accepts only the events of " + provider.name() + ".");
         String request = event.request();
         Assert.notNull(request, NO_REQUEST);
-        String tenant = provider.findTenant(event.source());
+        String tenant = provider.findTenant(event.source()).orElse(null);
         ProviderDefinition definition = provider.definition();
         String url = Objects.requireNonNull(provider.forwardUrlOf(tenant));
         List<String> secrets = providerSecrets.find(provider, tenant);

@@ -83,7 +83,7 @@ final class HandlerTransactionFactory {
             }
         } catch (RuntimeException e) {
             // With Hibernate's tenants, a transaction can begin only after the EventInterceptor has chosen one.
-            if (database.equals(findDataSource(manager))) {
+            if (database.equals(dataSourceOf(manager))) {
                 return;
             }
             throw wrongManager(
@@ -121,7 +121,7 @@ final class HandlerTransactionFactory {
     /** Logs a warning for each setup in which handlers would not behave as the manual promises. */
     void warnAboutLimits(List<TargetSettings> handlers) {
         application.getBeansOfType(PlatformTransactionManager.class).forEach((name, other) -> {
-            if (!other.equals(manager) && database.equals(findDataSource(other))) {
+            if (!other.equals(manager) && database.equals(dataSourceOf(other))) {
                 log.warn(
                         "The transaction manager {} uses the same DataSource as the primary one. What a handler writes"
                                 + " through it is committed at once, and is written again after a failure. Use only"
@@ -162,7 +162,7 @@ final class HandlerTransactionFactory {
                 share.poolSizeFor(target.concurrency()));
     }
 
-    private static @Nullable DataSource findDataSource(PlatformTransactionManager manager) {
+    private static @Nullable DataSource dataSourceOf(PlatformTransactionManager manager) {
         if (manager instanceof JpaTransactionManager jpa) {
             return jpa.getDataSource();
         }

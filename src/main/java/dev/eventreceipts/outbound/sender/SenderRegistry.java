@@ -95,7 +95,7 @@ class SenderRegistry implements Sender.Source, AutoCloseable {
                     () -> hasSeveralConsumers(handlers, contracts),
                     database.dialect().allowsInterrupts());
             Map<String, Handler> byName = findHandlers(sources);
-            EventInterceptor interceptor = findInterceptor(host);
+            EventInterceptor interceptor = interceptorOf(host);
             List<TargetSettings> limitedByPool = new ArrayList<>();
             for (TargetSettings target : handlers) {
                 Handler handler = Objects.requireNonNull(byName.get(target.handler()));
@@ -122,7 +122,7 @@ class SenderRegistry implements Sender.Source, AutoCloseable {
                         > 1;
     }
 
-    private static @Nullable EventInterceptor findInterceptor(Host host) {
+    private static @Nullable EventInterceptor interceptorOf(Host host) {
         Map<String, EventInterceptor> beans = host.context().getBeansOfType(EventInterceptor.class);
         if (beans.size() > 1) {
             throw new InvalidSetupException(

@@ -71,7 +71,7 @@ final class TopicSender implements Sender {
         OutboxMessage message = batch.single().message();
         EventSpan span = batch.single().span();
         ValidEvent event = target.eventOf(message, contracts.freshIfAvailable());
-        var record = toRecord(findKey(message, event), event);
+        var record = toRecord(recordKeyOf(message, event), event);
         span.handOver("send", Kind.PRODUCER)
                 .forEach((name, value) -> record.headers().add(name, utf8(value)));
         if (message.overtaken()) {
@@ -97,7 +97,7 @@ final class TopicSender implements Sender {
      * Chooses the record's key: the value by which the contract orders, or else the received Kafka key, the partition
      * key attribute, or the subject. A received Kafka key keeps its original bytes.
      */
-    private byte @Nullable [] findKey(OutboxMessage message, ValidEvent event) {
+    private byte @Nullable [] recordKeyOf(OutboxMessage message, ValidEvent event) {
         String received = ValidEvent.toPartitionKey(event.recordKey());
         String key = message.findKey(contracts.freshIfAvailable())
                 .or(() -> Optional.ofNullable(received))

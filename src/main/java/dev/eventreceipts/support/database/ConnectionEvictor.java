@@ -34,7 +34,7 @@ public final class ConnectionEvictor {
 
     /** Closes the idle connections of a HikariCP pool now, and the others when they return. It ignores other pools. */
     public static void evict(DataSource dataSource) {
-        HikariDataSource pool = Database.findPool(dataSource);
+        HikariDataSource pool = Database.poolOf(dataSource);
         if (pool != null && pool.getHikariPoolMXBean() != null) {
             pool.getHikariPoolMXBean().softEvictConnections();
         }

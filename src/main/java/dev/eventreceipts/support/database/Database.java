@@ -268,7 +268,7 @@ public class Database implements AutoCloseable {
      * size and the timeouts.
      */
     private static HikariDataSource createDeliveryPool(DataSource dataSource, Dialect dialect, MeterRegistry metrics) {
-        HikariDataSource original = findPool(dataSource);
+        HikariDataSource original = poolOf(dataSource);
         HikariConfig config = new HikariConfig();
         if (original == null) {
             config.setDataSource(dataSource);
@@ -278,7 +278,7 @@ public class Database implements AutoCloseable {
                 // Looks up the credentials for each new connection, because the application may rotate the password, or
                 // replace its pool behind a proxy.
                 config.setCredentialsProvider(
-                        () -> Objects.requireNonNull(findPool(dataSource)).getCredentials());
+                        () -> Objects.requireNonNull(poolOf(dataSource)).getCredentials());
             }
         }
         if (config.getJdbcUrl() != null) {
@@ -298,7 +298,7 @@ public class Database implements AutoCloseable {
         return new HikariDataSource(config);
     }
 
-    static @Nullable HikariDataSource findPool(DataSource dataSource) {
+    static @Nullable HikariDataSource poolOf(DataSource dataSource) {
         return DataSourceUnwrapper.unwrap(dataSource, HikariConfigMXBean.class, HikariDataSource.class);
     }
 }

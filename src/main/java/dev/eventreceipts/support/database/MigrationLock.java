@@ -3,7 +3,7 @@ package dev.eventreceipts.support.database;
 import dev.eventreceipts.support.host.Deadline;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 import org.springframework.dao.support.DataAccessUtils;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -47,27 +47,27 @@ final class MigrationLock {
      * @throws InvalidSetupException if one session holds the lock for 20 seconds without migrating
      */
     static boolean isHeldByMigration(JdbcTemplate jdbc, String schema) {
-        Holder holder = findHolder(jdbc, schema);
-        if (holder == null) {
+        Optional<Holder> holder = findHolder(jdbc, schema);
+        if (holder.isEmpty()) {
             return false;
         }
         Deadline deadline = Deadline.after(MAX_IDLE_TIME);
-        while (!holder.isMigrating() && holder.equals(findHolder(jdbc, schema))) {
+        while (!holder.get().isMigrating() && holder.equals(findHolder(jdbc, schema))) {
             if (deadline.hasPassed()) {
                 throw new InvalidSetupException(
                         "Flyway's lock is held by a database session that is not migrating. This happens if migrations"
                                 + " run through a pooler in transaction mode, such as PgBouncer.",
                         "Set spring.flyway.url, spring.flyway.user and spring.flyway.password for a direct connection"
                                 + " to PostgreSQL. Then release the lock with: select pg_terminate_backend(%s)"
-                                        .formatted(holder.pid()));
+                                        .formatted(holder.get().pid()));
             }
             jdbc.execute("select pg_sleep(0.2)");
         }
         return true;
     }
 
-    private static @Nullable Holder findHolder(JdbcTemplate jdbc, String schema) {
-        return DataAccessUtils.singleResult(
+    private static Optional<Holder> findHolder(JdbcTemplate jdbc, String schema) {
+        return DataAccessUtils.optionalResult(
                 jdbc.query(FIND_HOLDER, (row, number) -> new Holder(row.getInt(1), row.getBoolean(2)), key(schema)));
     }
 }

@@ -39,7 +39,7 @@ public final class SqlValues {
     }
 
     /** Reads a {@code timestamp with time zone} that may be null. */
-    public static @Nullable Instant findInstant(ResultSet row, String column) throws SQLException {
+    public static @Nullable Instant readNullableInstant(ResultSet row, String column) throws SQLException {
         OffsetDateTime time = row.getObject(column, OffsetDateTime.class);
         return time == null ? null : time.toInstant();
     }

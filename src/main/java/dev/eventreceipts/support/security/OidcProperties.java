@@ -67,7 +67,7 @@ public record OidcProperties(
 
     /** The highest role that these claims grant. */
     Optional<Role> findRole(Map<String, ?> claims) {
-        Collection<?> values = valuesOf(findClaim(claims, rolesClaim));
+        Collection<?> values = valuesOf(claimOf(claims, rolesClaim));
         Map<Role, List<String>> names =
                 Map.of(Role.METRICS, roles.metrics, Role.VIEWER, roles.viewer, Role.ADMIN, roles.admin);
         return names.entrySet().stream()
@@ -96,10 +96,10 @@ public record OidcProperties(
      * Finds a claim by a dotted path. A claim's name may itself contain dots, because Auth0 uses URLs as names, and
      * Keycloak uses client ids.
      */
-    private static @Nullable Object findClaim(Map<?, ?> claims, String name) {
+    private static @Nullable Object claimOf(Map<?, ?> claims, String name) {
         for (int dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) {
             if (claims.get(name.substring(0, dot)) instanceof Map<?, ?> nested) {
-                return findClaim(nested, name.substring(dot + 1));
+                return claimOf(nested, name.substring(dot + 1));
             }
         }
         return claims.get(name);

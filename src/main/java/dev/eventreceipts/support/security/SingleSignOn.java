@@ -125,7 +125,7 @@ final class SingleSignOn {
     }
 
     void addToConsole(HttpSecurity http, AuthenticationSuccessHandler afterLogin) {
-        ClientRegistrationRepository registrations = id -> id.equals(REGISTRATION) ? findRegistration() : null;
+        ClientRegistrationRepository registrations = id -> id.equals(REGISTRATION) ? registration() : null;
         var newLogins = new DefaultOAuth2AuthorizationRequestResolver(registrations, LOGIN);
         var pending = new PendingLoginRepository(request -> requireNonNull(newLogins.resolve(request, REGISTRATION)));
         var codeExchange = new RestClientAuthorizationCodeTokenResponseClient();
@@ -191,7 +191,7 @@ final class SingleSignOn {
             showLogin(request, response, "unavailable");
         } else {
             try {
-                if (findRegistration() == null) {
+                if (registration() == null) {
                     showLogin(request, response, "unavailable");
                 } else {
                     chain.doFilter(request, response);
@@ -205,7 +205,7 @@ final class SingleSignOn {
     /**
      * Loads the identity provider's configuration once (OpenID Connect Discovery 1.0 section 4); null while that fails.
      */
-    private @Nullable ClientRegistration findRegistration() {
+    private @Nullable ClientRegistration registration() {
         if (registration == null) {
             try {
                 registration = register(requireNonNull(provider.get()

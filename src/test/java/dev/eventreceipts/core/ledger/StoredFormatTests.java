@@ -122,7 +122,7 @@ class StoredFormatTests {
     @Test
     void hashesOfWebhooksAreUnchanged() {
         ProviderDefinition stripe =
-                TestProducers.of("stripe.secrets=whsec_made-up-secret").findDefinition("stripe");
+                TestProducers.of("stripe.secrets=whsec_made-up-secret").definitionOf("stripe");
         Candidate.Valid webhook = candidate(event(DATA), "", stripe);
 
         pin(webhook.fingerprints().ofWebhook(), "-4912612333934069054");

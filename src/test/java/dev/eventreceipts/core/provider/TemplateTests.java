@@ -40,7 +40,7 @@ class TemplateTests {
     @Test
     void missingValueIsFoundInEachTemplateSeparately() {
         // Concatenated, the two brackets would make X-Time optional.
-        assertThat(request.findMissing(Template.valueOf("{X-Id}["), Template.valueOf("{X-Time}]"), null))
+        assertThat(request.firstMissing(Template.valueOf("{X-Id}["), Template.valueOf("{X-Time}]"), null))
                 .isEqualTo("header X-Time");
     }
 
