@@ -43,7 +43,7 @@ final class StartupLog {
     private final ProducerRegistry producers;
     private final boolean isOpen;
     private final boolean hasConsole;
-    private final HostDatabase database;
+    private final HostDatabase hostDatabase;
     private final EventRules rules;
     private final ContractRegistry contracts;
 
@@ -59,7 +59,7 @@ final class StartupLog {
         this.producers = beans.getBean(ProducerRegistry.class);
         this.isOpen = beans.getBean(LocalAccess.class).isOpen();
         this.hasConsole = beans.getBeanNamesForType(ReceiverConfiguration.Console.class).length > 0;
-        this.database = beans.getBean(HostDatabase.class);
+        this.hostDatabase = beans.getBean(HostDatabase.class);
         this.rules = beans.getBean(CloudEventReader.class).rules();
         this.contracts = beans.getBean(ContractRegistry.class);
     }
@@ -79,7 +79,7 @@ final class StartupLog {
                 beans.getEnvironment().getProperty("spring.application.version"),
                 baseUrl,
                 describeAccess(),
-                database.url(),
+                hostDatabase.url(),
                 beans.getBean(Database.class).schema(),
                 consumers.isEmpty() ? "none" : String.join(", ", consumers) + " from " + contracts.origin());
         LOG.info("Producers send to {}. Console: {}", String.join(", ", deliveryUrls(baseUrl)), console(baseUrl));
@@ -88,7 +88,7 @@ final class StartupLog {
         warnAboutContracts();
         warnAboutSources();
         producers.providers().forEach(StartupLog::describeForwarding);
-        if (!isOpen && database.isForTrials()) {
+        if (!isOpen && hostDatabase.isForTrials()) {
             LOG.warn(HostDatabase.TRIAL_WARNING);
         }
     }
@@ -150,10 +150,10 @@ final class StartupLog {
                 || producers.cloudEventsProducers().stream().anyMatch(Producer::hasCredentials)) {
             urls.add(baseUrl + "/events");
         }
-        WebhookPaths paths = beans.getBean(WebhookPaths.class);
+        WebhookPaths webhookPaths = beans.getBean(WebhookPaths.class);
         producers.providers().stream()
                 .filter(Provider::hasCredentials)
-                .forEach(provider -> urls.add(paths.describeUrl(provider, baseUrl)));
+                .forEach(provider -> urls.add(webhookPaths.describeUrl(provider, baseUrl)));
         settings.get(ProducerProperties.class)
                 .topics()
                 .values()

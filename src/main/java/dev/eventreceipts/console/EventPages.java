@@ -45,13 +45,13 @@ class EventPages {
     private static final Set<String> PAGING = Set.of("cursor", "limit", "shown");
     private static final int MAX_SUGGESTIONS = 100;
 
-    private final EventSearch search;
+    private final EventSearch eventSearch;
     private final Traffic traffic;
     private final ProducerRegistry producers;
     private final DatabaseClock clock;
 
-    EventPages(EventSearch search, Traffic traffic, ProducerRegistry producers, DatabaseClock clock) {
-        this.search = search;
+    EventPages(EventSearch eventSearch, Traffic traffic, ProducerRegistry producers, DatabaseClock clock) {
+        this.eventSearch = eventSearch;
         this.traffic = traffic;
         this.producers = producers;
         this.clock = clock;
@@ -74,7 +74,7 @@ class EventPages {
             Model model) {
         ReceiptFilter inPeriod =
                 period == null ? filter : filter.between(findStart(period, filter.from()), filter.to());
-        var listing = new Listing<>(COLUMNS, page -> search.find(inPeriod, details, page));
+        var listing = new Listing<>(COLUMNS, page -> eventSearch.find(inPeriod, details, page));
         int before = Objects.requireNonNullElse(shown, 0);
         int missing = paging.size() - Math.floorMod(before, paging.size());
         Progress progress = new Progress(listing.pages().apply(new Paging(missing, paging.cursor())), before, missing);
@@ -82,7 +82,7 @@ class EventPages {
         addProgress(progress, model);
         if (progress.needsMore() && paging.cursor() == null) {
             var rest = new Paging(paging.limit(), progress.found.next());
-            model.addAttribute("ahead", group(search.findByIdOrSubject(inPeriod, details, rest)));
+            model.addAttribute("ahead", group(eventSearch.findByIdOrSubject(inPeriod, details, rest)));
         }
         boolean isSearch = filter.q() != null || progress.needsMore();
         model.addAttribute("filter", filter)

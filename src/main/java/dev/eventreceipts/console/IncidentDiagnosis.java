@@ -20,22 +20,22 @@ import org.springframework.ui.Model;
 @Component
 class IncidentDiagnosis {
 
-    private final RejectionGroupService incidents;
-    private final IncidentEventSampler events;
+    private final RejectionGroupService rejectionGroups;
+    private final IncidentEventSampler sampler;
     private final RejectionDiagnosis diagnosis;
     private final PayloadComparison comparison;
     private final ContractRegistry contracts;
     private final Host host;
 
     IncidentDiagnosis(
-            RejectionGroupService incidents,
-            IncidentEventSampler events,
+            RejectionGroupService rejectionGroups,
+            IncidentEventSampler sampler,
             RejectionDiagnosis diagnosis,
             PayloadComparison comparison,
             ContractRegistry contracts,
             Host host) {
-        this.incidents = incidents;
-        this.events = events;
+        this.rejectionGroups = rejectionGroups;
+        this.sampler = sampler;
         this.diagnosis = diagnosis;
         this.comparison = comparison;
         this.contracts = contracts;
@@ -64,7 +64,7 @@ class IncidentDiagnosis {
     void describe(Group group, Model model) {
         IncidentCause cause = IncidentCause.of(group);
         ConsumerContract contract = contractOf(cause);
-        List<Rejection> newest = events.newest(cause);
+        List<Rejection> newest = sampler.newest(cause);
         boolean isFixed = newest.stream().anyMatch(diagnosis::isFixed);
         model.addAttribute("cause", cause)
                 .addAttribute("group", group)
@@ -79,14 +79,14 @@ class IncidentDiagnosis {
                 .addAttribute("why", newest.get(0).firstViolation());
         boolean isConflict = cause.reason().equals(Reason.IDENTITY_CONFLICT.code());
         if (isFixed) {
-            model.addAttribute("forecast", diagnosis.forecast(events.oldest(cause)));
+            model.addAttribute("forecast", diagnosis.forecast(sampler.oldest(cause)));
             return;
         }
-        model.addAttribute("ids", events.findIds(cause))
+        model.addAttribute("ids", sampler.findIds(cause))
                 .addAttribute("maxIds", IncidentEventSampler.MAX_IDS)
-                .addAttribute("isBatch", events.isBatch(newest.get(0)));
+                .addAttribute("isBatch", sampler.isBatch(newest.get(0)));
         ValidEvent event =
-                isConflict ? null : events.readEvent(cause, newest.get(0)).orElse(null);
+                isConflict ? null : sampler.readEvent(cause, newest.get(0)).orElse(null);
         if (event != null && contract == null) {
             model.addAttribute("fix", new Fix(null, !host.isStandalone(), null));
         } else if (event != null && contract != null) {
@@ -124,7 +124,7 @@ class IncidentDiagnosis {
         boolean byProducer = List.of(Reason.MISSING_DATA_FIELD, Reason.INVALID_DATA_FIELD, Reason.MISSING_KEY)
                         .contains(why.reason())
                 && !byCondition
-                && !incidents.isProvider(cause.producer());
+                && !rejectionGroups.isProvider(cause.producer());
         model.addAttribute("why", why).addAttribute("byProducer", byProducer).addAttribute("byCondition", byCondition);
         comparison.describe(contract, event, violations, model);
         if (why.reason() == Reason.DATA_VIOLATES_SCHEMA && !why.name().isEmpty()) {

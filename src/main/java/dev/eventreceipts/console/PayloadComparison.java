@@ -32,13 +32,14 @@ class PayloadComparison {
 
     private final CloudEventReader reader;
     private final ReceiptRepository receipts;
-    private final LedgerQueries queries;
+    private final LedgerQueries ledgerQueries;
     private final Traffic traffic;
 
-    PayloadComparison(CloudEventReader reader, ReceiptRepository receipts, LedgerQueries queries, Traffic traffic) {
+    PayloadComparison(
+            CloudEventReader reader, ReceiptRepository receipts, LedgerQueries ledgerQueries, Traffic traffic) {
         this.reader = reader;
         this.receipts = receipts;
-        this.queries = queries;
+        this.ledgerQueries = ledgerQueries;
         this.traffic = traffic;
     }
 
@@ -71,7 +72,7 @@ class PayloadComparison {
         return traffic.flushAndFind(Traffic.Filter.ofEvents(contract.id(), null, TextFilter.escape(type))).stream()
                 .filter(row -> !row.kind().isOverflow() && !row.kind().filtered())
                 .max(Comparator.comparing(Traffic.Row::last))
-                .flatMap(row -> queries.findNewestOfKind(row.id(), null, Position.END, 1).stream()
+                .flatMap(row -> ledgerQueries.findNewestOfKind(row.id(), null, Position.END, 1).stream()
                         .findFirst())
                 .flatMap(newest -> receipts.findById(newest.id()));
     }

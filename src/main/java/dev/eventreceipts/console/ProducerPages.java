@@ -29,27 +29,27 @@ import org.springframework.web.util.UriComponents;
 class ProducerPages {
 
     private final ProducerRegistry producers;
-    private final WebhookPaths paths;
+    private final WebhookPaths webhookPaths;
     private final StatusService statuses;
     private final EventTypeService types;
     private final IncidentService incidents;
-    private final RejectionGroupService rejections;
+    private final RejectionGroupService rejectionGroups;
     private final boolean consoleHasOwnUrl;
 
     ProducerPages(
             ProducerRegistry producers,
-            WebhookPaths paths,
+            WebhookPaths webhookPaths,
             StatusService statuses,
             EventTypeService types,
             IncidentService incidents,
-            RejectionGroupService rejections,
+            RejectionGroupService rejectionGroups,
             NotificationProperties notifications) {
         this.producers = producers;
-        this.paths = paths;
+        this.webhookPaths = webhookPaths;
         this.statuses = statuses;
         this.types = types;
         this.incidents = incidents;
-        this.rejections = rejections;
+        this.rejectionGroups = rejectionGroups;
         this.consoleHasOwnUrl = notifications.consoleUrl() != null;
     }
 
@@ -84,8 +84,8 @@ class ProducerPages {
                 .addAttribute("omittedTypes", all.size() - shown.size());
         if (name != null) {
             Producer producer = producers.find(name).orElseThrow(() -> ProblemException.notFound("producer"));
-            List<RejectionCause> unhandled = rejections.findUnhandled(name);
-            var page = rejections.read(unhandled, paging);
+            List<RejectionCause> unhandled = rejectionGroups.findUnhandled(name);
+            var page = rejectionGroups.read(unhandled, paging);
             incidents.refresh();
             model.addAttribute("setup", describe(producer))
                     .addAttribute("status", statuses.read().ofProducer(name))
@@ -131,7 +131,10 @@ class ProducerPages {
         }
         if (producer instanceof Provider provider) {
             return new Setup(
-                    producer.name(), paths.describeUrl(provider, receiverUrl()), source, findFirstEvent(provider));
+                    producer.name(),
+                    webhookPaths.describeUrl(provider, receiverUrl()),
+                    source,
+                    findFirstEvent(provider));
         }
         boolean signs = !((CloudEventsProducer) producer).signingKeys().isEmpty();
         return new Setup(

@@ -37,17 +37,21 @@ final class GroupRecorder {
 
     private final SqlWriter writer;
     private final Instant now;
-    private final ReceiptTable receipts;
-    private final RejectionStore rejections;
+    private final ReceiptTable receiptTable;
+    private final RejectionStore rejectionStore;
     private final ReceiptInserter inserter;
 
     GroupRecorder(
-            SqlWriter writer, Instant now, ReceiptTable receipts, RejectionStore rejections, TrafficCounter traffic) {
+            SqlWriter writer,
+            Instant now,
+            ReceiptTable receiptTable,
+            RejectionStore rejectionStore,
+            TrafficCounter trafficCounter) {
         this.writer = writer;
         this.now = now;
-        this.receipts = receipts;
-        this.rejections = rejections;
-        this.inserter = new ReceiptInserter(writer, now, receipts, traffic);
+        this.receiptTable = receiptTable;
+        this.rejectionStore = rejectionStore;
+        this.inserter = new ReceiptInserter(writer, now, receiptTable, trafficCounter);
     }
 
     /** Records what producers have sent, and returns the result of each candidate, in the same order. */
@@ -93,7 +97,7 @@ final class GroupRecorder {
         proposed.keySet().removeIf(known::exists);
         if (!proposed.isEmpty()) {
             findExisting(events, events, known);
-            receipts.forEach(writer, proposed.keySet(), known::add);
+            receiptTable.forEach(writer, proposed.keySet(), known::add);
         }
     }
 
@@ -102,11 +106,11 @@ final class GroupRecorder {
      * and only if inserting a new one fails.
      */
     private void findExisting(List<? extends Candidate> group, List<Candidate.Valid> events, KnownReceipts known) {
-        receipts.findErased(writer, group, Candidate::tombstoneIds).forEach(known::addErased);
+        receiptTable.findErased(writer, group, Candidate::tombstoneIds).forEach(known::addErased);
         List<Candidate.Valid> searched = events.stream()
                 .filter(event -> !event.isAcceptedByOnlyConsumer() || known.isErased(event))
                 .toList();
-        receipts.forEachOfEvents(writer, searched, known::add);
+        receiptTable.forEachOfEvents(writer, searched, known::add);
     }
 
     private Map<UUID, NewReceipt> proposeWithMessages(List<Candidate.Valid> events, KnownReceipts known) {
@@ -119,7 +123,7 @@ final class GroupRecorder {
     private List<RecordingResult> compareDuplicates(List<? extends Candidate> group, KnownReceipts known) {
         ResultResolver resolver = ResultResolver.forDeliveries(known, inserter::firstDeliveryOf, now);
         List<RecordingResult> results = group.stream().map(resolver::decide).toList();
-        receipts.countDuplicates(writer, resolver.duplicates(), now);
+        receiptTable.countDuplicates(writer, resolver.duplicates(), now);
         return results;
     }
 
@@ -130,7 +134,7 @@ final class GroupRecorder {
             byCandidate.add(toRejections(group.get(i), results.get(i), inserter.timeOf(group.get(i))));
         }
         List<NewRejection> all = byCandidate.stream().flatMap(List::stream).toList();
-        rejections.store(writer, all, now);
+        rejectionStore.store(writer, all, now);
         List<RecordingResult> withIds = new ArrayList<>();
         for (int i = 0; i < group.size(); i++) {
             RecordingResult result = results.get(i);

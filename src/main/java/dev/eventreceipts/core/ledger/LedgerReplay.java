@@ -21,24 +21,24 @@ public class LedgerReplay {
 
     private final Database database;
     private final DatabaseClock clock;
-    private final ReceiptTable receipts;
-    private final LedgerQueries queries;
-    private final MessageTable messages;
-    private final TrafficCounter traffic;
+    private final ReceiptTable receiptTable;
+    private final LedgerQueries ledgerQueries;
+    private final MessageTable messageTable;
+    private final TrafficCounter trafficCounter;
 
     LedgerReplay(
             Database database,
             DatabaseClock clock,
-            ReceiptTable receipts,
-            LedgerQueries queries,
-            MessageTable messages,
-            TrafficCounter traffic) {
+            ReceiptTable receiptTable,
+            LedgerQueries ledgerQueries,
+            MessageTable messageTable,
+            TrafficCounter trafficCounter) {
         this.database = database;
         this.clock = clock;
-        this.receipts = receipts;
-        this.queries = queries;
-        this.messages = messages;
-        this.traffic = traffic;
+        this.receiptTable = receiptTable;
+        this.ledgerQueries = ledgerQueries;
+        this.messageTable = messageTable;
+        this.trafficCounter = trafficCounter;
     }
 
     /**
@@ -60,7 +60,7 @@ public class LedgerReplay {
                     .filter(message -> !result.erased() && result.hasUnfilteredReceipt(message.receipt()))
                     .forEach(wanted::add);
         }
-        messages.addInOrder(onlySendable(wanted));
+        messageTable.addInOrder(onlySendable(wanted));
         TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
             @Override
             public void afterCommit() {
@@ -79,13 +79,13 @@ public class LedgerReplay {
     }
 
     private ReplayRecorder newReplayRecorder() {
-        return new ReplayRecorder(database.shared(), clock.instant(), receipts, traffic);
+        return new ReplayRecorder(database.shared(), clock.instant(), receiptTable, trafficCounter);
     }
 
     /** Omits messages whose data has been removed, because they would fail and block their ordering keys. */
     private List<NewMessage> onlySendable(List<NewMessage> wanted) {
-        Set<UUID> withoutData =
-                queries.findWithoutData(wanted.stream().map(NewMessage::receipt).toList());
+        Set<UUID> withoutData = ledgerQueries.findWithoutData(
+                wanted.stream().map(NewMessage::receipt).toList());
         return wanted.stream()
                 .filter(message -> !withoutData.contains(message.receipt()))
                 .toList();

@@ -30,8 +30,8 @@ final class ReceiptInserter {
 
     private final SqlWriter writer;
     private final Instant now;
-    private final ReceiptTable receipts;
-    private final TrafficCounter traffic;
+    private final ReceiptTable receiptTable;
+    private final TrafficCounter trafficCounter;
 
     /** By receipt id. */
     private final Map<UUID, Inserted> inserted = new HashMap<>();
@@ -42,11 +42,11 @@ final class ReceiptInserter {
     /** @param kind under which the traffic statistics count the receipt */
     private record Inserted(Candidate.Valid event, RegisteredKind kind) {}
 
-    ReceiptInserter(SqlWriter writer, Instant now, ReceiptTable receipts, TrafficCounter traffic) {
+    ReceiptInserter(SqlWriter writer, Instant now, ReceiptTable receiptTable, TrafficCounter trafficCounter) {
         this.writer = writer;
         this.now = now;
-        this.receipts = receipts;
-        this.traffic = traffic;
+        this.receiptTable = receiptTable;
+        this.trafficCounter = trafficCounter;
     }
 
     /**
@@ -111,7 +111,7 @@ final class ReceiptInserter {
             }
             tryInsert(proposed.values(), List.of(), known);
             proposed.keySet().removeIf(known::exists);
-            receipts.forEach(writer, proposed.keySet(), known::add);
+            receiptTable.forEach(writer, proposed.keySet(), known::add);
             proposed.keySet().removeIf(known::exists);
         }
     }
@@ -124,9 +124,9 @@ final class ReceiptInserter {
     void tryInsert(Collection<NewReceipt> proposed, List<UUID> tombstoneIds, KnownReceipts known) {
         Map<UUID, ReceiptKind> actualKinds = new HashMap<>();
         proposed.forEach(receipt -> actualKinds.put(receipt.id(), receipt.kind(now)));
-        Map<UUID, RegisteredKind> kinds = traffic.register(writer, actualKinds, now);
+        Map<UUID, RegisteredKind> kinds = trafficCounter.register(writer, actualKinds, now);
 
-        Set<UUID> newIds = receipts.insertWithEventsAndMessages(writer, proposed, kinds, tombstoneIds);
+        Set<UUID> newIds = receiptTable.insertWithEventsAndMessages(writer, proposed, kinds, tombstoneIds);
 
         for (NewReceipt receipt : proposed) {
             if (newIds.contains(receipt.id())) {
@@ -155,6 +155,6 @@ final class ReceiptInserter {
                 .map(entry -> entry.receipt().id())
                 .forEach(id ->
                         kinds.put(id, Objects.requireNonNull(inserted.get(id)).kind()));
-        traffic.count(kinds, now);
+        trafficCounter.count(kinds, now);
     }
 }

@@ -46,9 +46,9 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
 
     private final SqlWriter writer;
     private final DatabaseClock clock;
-    private final ReceiptTable receipts;
-    private final RejectionStore rejections;
-    private final TrafficCounter traffic;
+    private final ReceiptTable receiptTable;
+    private final RejectionStore rejectionStore;
+    private final TrafficCounter trafficCounter;
     private final ApplicationEventPublisher publisher;
     private final GroupQueue queue = new GroupQueue();
     private final List<Thread> threads = new ArrayList<>();
@@ -59,16 +59,16 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
     ReceiptRecorderImpl(
             Database database,
             DatabaseClock clock,
-            ReceiptTable receipts,
-            RejectionStore rejections,
-            TrafficCounter traffic,
+            ReceiptTable receiptTable,
+            RejectionStore rejectionStore,
+            TrafficCounter trafficCounter,
             ApplicationEventPublisher publisher,
             VitalThreadMonitor monitor) {
         this.writer = database.deliveries();
         this.clock = clock;
-        this.receipts = receipts;
-        this.rejections = rejections;
-        this.traffic = traffic;
+        this.receiptTable = receiptTable;
+        this.rejectionStore = rejectionStore;
+        this.trafficCounter = trafficCounter;
         this.publisher = publisher;
         for (int number = 1; number <= database.dialect().maxWriters(); number++) {
             Thread thread = new BackgroundThread(this::writeUntilClosed, "ledger-writer-" + number);
@@ -98,7 +98,8 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
     }
 
     private void write(List<Pending> group) {
-        GroupRecorder recorder = new GroupRecorder(writer, clock.instant(), receipts, rejections, traffic);
+        GroupRecorder recorder =
+                new GroupRecorder(writer, clock.instant(), receiptTable, rejectionStore, trafficCounter);
         try {
             writeTogether(group, recorder);
             logRecovery();

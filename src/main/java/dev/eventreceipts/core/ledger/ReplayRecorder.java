@@ -19,25 +19,25 @@ final class ReplayRecorder {
 
     private final SqlWriter writer;
     private final Instant now;
-    private final ReceiptTable receipts;
-    private final TrafficCounter traffic;
+    private final ReceiptTable receiptTable;
+    private final TrafficCounter trafficCounter;
     private final ReceiptInserter inserter;
 
-    ReplayRecorder(SqlWriter writer, Instant now, ReceiptTable receipts, TrafficCounter traffic) {
+    ReplayRecorder(SqlWriter writer, Instant now, ReceiptTable receiptTable, TrafficCounter trafficCounter) {
         this.writer = writer;
         this.now = now;
-        this.receipts = receipts;
-        this.traffic = traffic;
-        this.inserter = new ReceiptInserter(writer, now, receipts, traffic);
+        this.receiptTable = receiptTable;
+        this.trafficCounter = trafficCounter;
+        this.inserter = new ReceiptInserter(writer, now, receiptTable, trafficCounter);
     }
 
     /** Records the missing receipts of stored events. The caller adds the outbox messages and stores the rejections. */
     List<RecordingResult> recordReplay(List<Candidate.Valid> events) {
         events.forEach(inserter::timeOf); // Assigns the times in the order of the events.
         if (!withConsumers(events).isEmpty()) {
-            receipts.pauseRetention(writer);
+            receiptTable.pauseRetention(writer);
         }
-        receipts.lockEventRows(
+        receiptTable.lockEventRows(
                 writer,
                 withConsumers(events).stream().map(Candidate.Valid::contentId).toList());
         KnownReceipts known = findExisting(events);
@@ -71,9 +71,10 @@ final class ReplayRecorder {
 
     private KnownReceipts findExisting(List<Candidate.Valid> events) {
         KnownReceipts known = new KnownReceipts(events);
-        receipts.findErased(writer, withConsumers(events), Candidate.Valid::tombstoneIdsForReplay)
+        receiptTable
+                .findErased(writer, withConsumers(events), Candidate.Valid::tombstoneIdsForReplay)
                 .forEach(known::addErased);
-        receipts.forEachOfEvents(writer, events, known::add);
+        receiptTable.forEachOfEvents(writer, events, known::add);
         return known;
     }
 
@@ -118,25 +119,25 @@ final class ReplayRecorder {
         if (proposed.isEmpty()) {
             return;
         }
-        List<Filtered> locked = receipts.lockFiltered(writer, proposed.keySet());
+        List<Filtered> locked = receiptTable.lockFiltered(writer, proposed.keySet());
         List<NewReceipt> won = new ArrayList<>();
         Map<UUID, ReceiptKind> actualKinds = new HashMap<>();
         for (Filtered filtered : locked) {
             NewReceipt receipt = Objects.requireNonNull(proposed.get(filtered.id()));
             KnownReceipt old = Objects.requireNonNull(known.get(filtered.id()));
             if (old.dataRemoved()) { // The outbox message needs the data. The replayed rejection still has it.
-                receipts.restoreData(writer, receipt, now);
+                receiptTable.restoreData(writer, receipt, now);
             }
             won.add(receipt);
             actualKinds.put(
                     receipt.id(),
                     receipt.kind(old.dataRemoved() ? now : old.view().recordedAt()));
         }
-        Map<UUID, RegisteredKind> kinds = traffic.register(writer, actualKinds, now);
+        Map<UUID, RegisteredKind> kinds = trafficCounter.register(writer, actualKinds, now);
         won.forEach(receipt -> inserter.noteAsNew(receipt, Objects.requireNonNull(kinds.get(receipt.id()))));
-        traffic.uncount(writer, locked.stream().map(Filtered::kind).toList());
-        receipts.replaceFiltered(writer, won, kinds);
-        receipts.forEach(writer, proposed.keySet(), known::add);
+        trafficCounter.uncount(writer, locked.stream().map(Filtered::kind).toList());
+        receiptTable.replaceFiltered(writer, won, kinds);
+        receiptTable.forEach(writer, proposed.keySet(), known::add);
     }
 
     private static List<Candidate.Valid> withConsumers(List<Candidate.Valid> events) {

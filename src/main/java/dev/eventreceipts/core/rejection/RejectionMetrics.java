@@ -19,15 +19,15 @@ class RejectionMetrics {
 
     private static final Duration SLOW_INTERVAL = Duration.ofMinutes(1);
 
-    private final RejectionQueries queries;
+    private final RejectionQueries rejectionQueries;
     private final DatabaseClock clock;
 
     private Instant countedAt = Instant.EPOCH;
     private volatile long open;
     private volatile long unhandled;
 
-    RejectionMetrics(RejectionQueries queries, DatabaseClock clock, MeterRegistry registry) {
-        this.queries = queries;
+    RejectionMetrics(RejectionQueries rejectionQueries, DatabaseClock clock, MeterRegistry registry) {
+        this.rejectionQueries = rejectionQueries;
         this.clock = clock;
         Gauge.builder("event_receipts.rejections.open", () -> open)
                 .description("Rejections that are neither resolved nor dismissed, without unhandled types")
@@ -40,8 +40,8 @@ class RejectionMetrics {
     @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
     synchronized void count() {
         if (open + unhandled < MANY_OPEN || clock.instant().isAfter(countedAt.plus(SLOW_INTERVAL))) {
-            open = sum(queries.countOpenByCause());
-            unhandled = sum(queries.countUnhandledByCause());
+            open = sum(rejectionQueries.countOpenByCause());
+            unhandled = sum(rejectionQueries.countUnhandledByCause());
             countedAt = clock.instant();
         }
     }

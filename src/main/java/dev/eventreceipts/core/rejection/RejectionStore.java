@@ -51,12 +51,12 @@ public class RejectionStore {
      */
     private static final int MAX_INDEXED_LENGTH = 250;
 
-    private final UnhandledTypePolicy unhandled;
+    private final UnhandledTypePolicy unhandledTypes;
     private final Database database;
     private final DatabaseClock clock;
 
-    RejectionStore(UnhandledTypePolicy unhandled, Database database, DatabaseClock clock) {
-        this.unhandled = unhandled;
+    RejectionStore(UnhandledTypePolicy unhandledTypes, Database database, DatabaseClock clock) {
+        this.unhandledTypes = unhandledTypes;
         this.database = database;
         this.clock = clock;
     }
@@ -116,7 +116,7 @@ public class RejectionStore {
     }
 
     private boolean isUnhandled(NewRejection rejection) {
-        return unhandled.contains(
+        return unhandledTypes.contains(
                 rejection.details(),
                 rejection.event().type(),
                 rejection.delivery().producer());

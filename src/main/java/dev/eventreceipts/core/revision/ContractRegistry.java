@@ -27,20 +27,20 @@ public class ContractRegistry {
 
     private final LocalContractRegistry own;
     private final FileContractSource files;
-    private final RevisionCoordinator shared;
-    private final RevisionWriter changes;
+    private final RevisionCoordinator coordinator;
+    private final RevisionWriter revisionWriter;
     private final InstanceTable instances;
 
     ContractRegistry(
             LocalContractRegistry own,
             FileContractSource files,
-            RevisionCoordinator shared,
-            RevisionWriter changes,
+            RevisionCoordinator coordinator,
+            RevisionWriter revisionWriter,
             InstanceTable instances) {
         this.own = own;
         this.files = files;
-        this.shared = shared;
-        this.changes = changes;
+        this.coordinator = coordinator;
+        this.revisionWriter = revisionWriter;
         this.instances = instances;
     }
 
@@ -52,27 +52,27 @@ public class ContractRegistry {
      * @throws ProblemException with 503 if this instance is not ready yet, and declares a contract that is not active
      */
     public Contracts fresh() {
-        return shared.fresh().snapshot;
+        return coordinator.fresh().snapshot;
     }
 
     /** The active contracts; if the database is unavailable, those that were loaded last. */
     public Contracts freshIfAvailable() {
-        return shared.freshIfAvailable().snapshot;
+        return coordinator.freshIfAvailable().snapshot;
     }
 
     /** The contracts that were loaded last, without a query. They may be outdated. */
     public Contracts lastLoaded() {
-        return shared.lastLoaded().snapshot;
+        return coordinator.lastLoaded().snapshot;
     }
 
     /** The active contract of a consumer, with its text; empty if there is no such consumer. */
     public Optional<Declaration> findDeclaration(String consumer) {
-        return Optional.ofNullable(shared.freshIfAvailable().declarations.get(consumer));
+        return Optional.ofNullable(coordinator.freshIfAvailable().declarations.get(consumer));
     }
 
     /** All stored versions of a consumer's contract, even if the consumer no longer exists. */
     public History history(String consumer) {
-        return shared.freshIfAvailable().history(consumer);
+        return coordinator.freshIfAvailable().history(consumer);
     }
 
     /**
@@ -80,7 +80,7 @@ public class ContractRegistry {
      * the database. The result is at least as new as any snapshot that the caller has.
      */
     public List<RevisionPeriod> periods() {
-        return shared.lastLoaded().periods;
+        return coordinator.lastLoaded().periods;
     }
 
     /** The periods in which a subscription of the consumer was interrupted, in no particular order. */
@@ -92,7 +92,7 @@ public class ContractRegistry {
 
     /** The gaps of all consumers, including consumers that no longer exist. */
     public List<SubscriptionGap> findGaps() {
-        return shared.freshIfAvailable().gaps;
+        return coordinator.freshIfAvailable().gaps;
     }
 
     /**
@@ -100,7 +100,7 @@ public class ContractRegistry {
      * events at about the time when it began to get them. This never queries the database.
      */
     public List<String> findPredecessors(String consumer, Instant now) {
-        ActiveRevisions known = shared.lastLoaded();
+        ActiveRevisions known = coordinator.lastLoaded();
         // During a rollout, the replaced consumer is still active and would not be found. An instance that declares the
         // new consumer therefore looks at its own contracts instead of the active ones.
         Contracts present = own.declarations().containsKey(consumer) ? own.current() : known.snapshot;
@@ -133,7 +133,7 @@ public class ContractRegistry {
 
     /** The active listeners, including those that only other instances have. */
     public List<DeployedListener> listeners() {
-        return shared.freshIfAvailable().listeners;
+        return coordinator.freshIfAvailable().listeners;
     }
 
     /** One of the {@link #listeners}; empty if the consumer is not a listener. */
@@ -162,7 +162,7 @@ public class ContractRegistry {
 
     /** When the consumer ends or has ended; empty if a running instance declares it, or if it has never existed. */
     public Optional<Removal> findRemoval(String consumer) {
-        return history(consumer).last().flatMap(changes::findRemoval);
+        return history(consumer).last().flatMap(revisionWriter::findRemoval);
     }
 
     /** The text of a contract as its author wrote it. If the contract is no longer active, its text is generated. */
@@ -194,7 +194,7 @@ public class ContractRegistry {
      * often just saved one. Call it outside a transaction: it may wait for the other instances.
      */
     public void reload() {
-        shared.reloadNow();
+        coordinator.reloadNow();
     }
 
     /**

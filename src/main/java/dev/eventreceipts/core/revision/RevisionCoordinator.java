@@ -49,7 +49,7 @@ class RevisionCoordinator implements SmartLifecycle {
 
     private final LocalContractRegistry own;
     private final RevisionTable revisions;
-    private final RevisionWriter changes;
+    private final RevisionWriter revisionWriter;
     private final InstanceTable instances;
     private final ListenerIdCheck listenerIds;
     private final Database database;
@@ -79,14 +79,14 @@ class RevisionCoordinator implements SmartLifecycle {
     RevisionCoordinator(
             LocalContractRegistry own,
             RevisionTable revisions,
-            RevisionWriter changes,
+            RevisionWriter revisionWriter,
             InstanceTable instances,
             ListenerIdCheck listenerIds,
             Database database,
             ContractProperties properties) {
         this.own = own;
         this.revisions = revisions;
-        this.changes = changes;
+        this.revisionWriter = revisionWriter;
         this.instances = instances;
         this.listenerIds = listenerIds;
         this.database = database;
@@ -287,7 +287,7 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     private List<Runnable> findDueChanges(Map<String, History> histories, List<Instance> running) {
-        return changes.findDue(histories, own.declarations(), running, othersAreBack.hasPassed());
+        return revisionWriter.findDue(histories, own.declarations(), running, othersAreBack.hasPassed());
     }
 
     /**

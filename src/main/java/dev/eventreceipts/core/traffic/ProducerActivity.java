@@ -52,7 +52,7 @@ public class ProducerActivity implements AutoCloseable {
     private final ProducerRegistry producers;
     private final Database database;
     private final DatabaseClock clock;
-    private final TrafficCounter traffic;
+    private final TrafficCounter trafficCounter;
     private final String cloudEventsSender;
     private final Map<String, Duration> expected = new HashMap<>();
 
@@ -63,8 +63,9 @@ public class ProducerActivity implements AutoCloseable {
 
     private Instant renewAt = Instant.EPOCH;
 
-    ProducerActivity(ProducerRegistry producers, Database database, DatabaseClock clock, TrafficCounter traffic) {
-        this.traffic = traffic;
+    ProducerActivity(
+            ProducerRegistry producers, Database database, DatabaseClock clock, TrafficCounter trafficCounter) {
+        this.trafficCounter = trafficCounter;
         this.producers = producers;
         this.database = database;
         this.clock = clock;
@@ -97,7 +98,7 @@ public class ProducerActivity implements AutoCloseable {
     public void noteWrongCredentials(@Nullable String provider) {
         String producer = Objects.toString(provider, cloudEventsSender);
         unauthorized.merge(producer, Requests.one(clock.instant()), Requests::plus);
-        traffic.add(Measure.UNAUTHORIZED, producer, 1);
+        trafficCounter.add(Measure.UNAUTHORIZED, producer, 1);
     }
 
     /**

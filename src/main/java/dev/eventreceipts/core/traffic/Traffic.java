@@ -30,12 +30,12 @@ import org.springframework.stereotype.Component;
 public class Traffic {
 
     private final JdbcClient jdbc;
-    private final TrafficCounter counter;
+    private final TrafficCounter trafficCounter;
     private final KindUsage usage;
 
-    Traffic(JdbcClient jdbc, TrafficCounter counter, KindUsage usage) {
+    Traffic(JdbcClient jdbc, TrafficCounter trafficCounter, KindUsage usage) {
         this.jdbc = jdbc;
-        this.counter = counter;
+        this.trafficCounter = trafficCounter;
         this.usage = usage;
     }
 
@@ -79,7 +79,7 @@ public class Traffic {
 
     /** Like {@link #find}, but first writes this instance's counts to the table, unless a transaction is active. */
     public List<Row> flushAndFind(Filter filter) {
-        counter.flush();
+        trafficCounter.flush();
         return find(filter);
     }
 
@@ -175,7 +175,7 @@ public class Traffic {
      * @param name null for all producers and consumers
      */
     public List<Sum> sumUp(@Nullable String name, Instant start, int minutes, int parts) {
-        counter.flush();
+        trafficCounter.flush();
         return jdbc.sql("""
                         select part, measure, name, sum(total) as total
                         from (select cast(id - :start as integer) / cast(:minutes as integer) as part, measure, name, total

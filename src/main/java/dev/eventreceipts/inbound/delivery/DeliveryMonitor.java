@@ -49,7 +49,7 @@ class DeliveryMonitor {
     private final Map<String, Set<String>> loggedDataschemas = new HashMap<>();
 
     private final DeliveryMetrics metrics;
-    private final TrafficCounter traffic;
+    private final TrafficCounter trafficCounter;
     private final ProducerActivity activity;
     private final DatabaseClock clock;
     private final UnhandledTypePolicy unhandledTypes;
@@ -58,14 +58,14 @@ class DeliveryMonitor {
 
     DeliveryMonitor(
             DeliveryMetrics metrics,
-            TrafficCounter traffic,
+            TrafficCounter trafficCounter,
             ProducerActivity activity,
             DatabaseClock clock,
             UnhandledTypePolicy unhandledTypes,
             ApplicationEventPublisher publisher,
             Host host) {
         this.metrics = metrics;
-        this.traffic = traffic;
+        this.trafficCounter = trafficCounter;
         this.activity = activity;
         this.clock = clock;
         this.unhandledTypes = unhandledTypes;
@@ -168,7 +168,7 @@ class DeliveryMonitor {
         String producer = candidate.delivery().producer();
         metrics.count(producer, result);
         result.storedRejections(candidate).forEach(publisher::publishEvent);
-        traffic.add(measureOf(producer, result), producer, 1);
+        trafficCounter.add(measureOf(producer, result), producer, 1);
         countTrafficOfConsumers(result);
         if (candidate instanceof Candidate.Valid valid && valid.event().dataschema() != null) {
             valid.verdicts().stream()
@@ -210,7 +210,7 @@ class DeliveryMonitor {
     private void countTrafficOfConsumers(RecordingResult result) {
         for (RejectionDetails rejection : result.rejections()) {
             if (rejection.consumer() != null) {
-                traffic.add(Measure.REJECTED_BY_CONSUMER, rejection.consumer(), 1);
+                trafficCounter.add(Measure.REJECTED_BY_CONSUMER, rejection.consumer(), 1);
             }
         }
         for (RecordingResult.Entry entry : result.receipts()) {
@@ -218,9 +218,9 @@ class DeliveryMonitor {
                 continue;
             }
             ReceiptView receipt = entry.receipt();
-            traffic.add(Measure.ACCEPTED_BY_CONSUMER, receipt.consumer(), 1);
+            trafficCounter.add(Measure.ACCEPTED_BY_CONSUMER, receipt.consumer(), 1);
             if (receipt.filteredBy() != null) {
-                traffic.add(Measure.FILTERED, receipt.consumer(), 1);
+                trafficCounter.add(Measure.FILTERED, receipt.consumer(), 1);
             }
         }
     }
@@ -228,6 +228,6 @@ class DeliveryMonitor {
     private void countUnavailable(
             @Nullable String producer, List<Verdict> verdicts, DatabaseUnavailableException failure) {
         metrics.countUnavailable(producer, verdicts, failure);
-        traffic.add(Measure.UNAVAILABLE, producer, 1);
+        trafficCounter.add(Measure.UNAVAILABLE, producer, 1);
     }
 }

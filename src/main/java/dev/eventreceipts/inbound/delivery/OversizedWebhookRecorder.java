@@ -35,14 +35,14 @@ class OversizedWebhookRecorder {
     private static final Logger log = LoggerFactory.getLogger(OversizedWebhookRecorder.class);
 
     private final ReceiptRepository receipts;
-    private final TrafficCounter traffic;
+    private final TrafficCounter trafficCounter;
     private final Counter oversized;
     private final Map<String, Bucket> rates = new ConcurrentHashMap<>();
     private final Map<String, LogLimit> logLimits = new ConcurrentHashMap<>();
 
-    OversizedWebhookRecorder(ReceiptRepository receipts, TrafficCounter traffic, MeterRegistry registry) {
+    OversizedWebhookRecorder(ReceiptRepository receipts, TrafficCounter trafficCounter, MeterRegistry registry) {
         this.receipts = receipts;
-        this.traffic = traffic;
+        this.trafficCounter = trafficCounter;
         this.oversized = Counter.builder("event_receipts.webhooks.oversized")
                 .description("Webhooks that were larger than event-receipts.max-event-size")
                 .register(registry);
@@ -68,7 +68,7 @@ class OversizedWebhookRecorder {
         EventSummary event = EventSummary.ofSource(provider.sourceOf(null));
         var rejection = new ReadResult.Invalid(List.of(CloudEventReader.TOO_LARGE), event);
         receipts.record(List.of(new Candidate.Invalid(Delivery.tooLarge(name), rejection)), ReceiptRepository.TIMEOUT);
-        traffic.add(Measure.REJECTED, name, 1);
+        trafficCounter.add(Measure.REJECTED, name, 1);
     }
 
     private static Bucket newBucket() {

@@ -81,8 +81,8 @@ class Redeliverer {
             @DurationUnit(ChronoUnit.DAYS) @Nullable Duration receipts) {}
 
     private final List<Hook> hooks = new ArrayList<>();
-    private final RedeliveryTables tables;
-    private final LedgerQueries ledger;
+    private final RedeliveryTables redeliveryTables;
+    private final LedgerQueries ledgerQueries;
     private final ContractRegistry contracts;
     private final ProducerActivity activity;
     private final DatabaseClock clock;
@@ -95,14 +95,14 @@ class Redeliverer {
 
     Redeliverer(
             ProducerProperties properties,
-            RedeliveryTables tables,
-            LedgerQueries ledger,
+            RedeliveryTables redeliveryTables,
+            LedgerQueries ledgerQueries,
             ContractRegistry contracts,
             ProducerActivity activity,
             DatabaseClock clock,
             Environment environment) {
-        this.tables = tables;
-        this.ledger = ledger;
+        this.redeliveryTables = redeliveryTables;
+        this.ledgerQueries = ledgerQueries;
         this.contracts = contracts;
         this.activity = activity;
         this.clock = clock;
@@ -125,7 +125,9 @@ class Redeliverer {
     @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS)
     synchronized void takeDueSteps() {
         for (Hook hook : hooks) {
-            tables.leaseStep(hook.producer).ifPresent(check -> tables.release(check, takeStep(hook, check)));
+            redeliveryTables
+                    .leaseStep(hook.producer)
+                    .ifPresent(check -> redeliveryTables.release(check, takeStep(hook, check)));
         }
     }
 
@@ -138,7 +140,7 @@ class Redeliverer {
             return check.nextPage() == null ? requestNext(hook, check) : listPage(hook, check, check.nextPage());
         } catch (GitHubHook.Failure e) {
             log.warn("The check for missed events of {} has failed. {}", hook.producer, e.getMessage());
-            tables.storeFailure(check, String.valueOf(e.getMessage()), e.pause.isZero());
+            redeliveryTables.storeFailure(check, String.valueOf(e.getMessage()), e.pause.isZero());
             return e.pause.isZero() ? INTERVAL : e.pause;
         }
     }
@@ -154,7 +156,7 @@ class Redeliverer {
         Predicate<String> isKnown = findKnown(hook, items.stream().map(Item::guid));
         // Stores the unknown deliveries as missed. Redeliveries are ignored, because their time does not show how old
         // the event is.
-        tables.addMissed(
+        redeliveryTables.addMissed(
                 check,
                 items.stream()
                         .filter(item -> !item.redelivery() && !isKnown.test(item.guid()))
@@ -168,7 +170,7 @@ class Redeliverer {
                         && !item.deliveredAt().isBefore(newSince));
         boolean isLast = page.items().isEmpty()
                 || page.items().get(page.items().size() - 1).deliveredAt().isBefore(from);
-        tables.storeListing(
+        redeliveryTables.storeListing(
                 check,
                 url.isEmpty() ? now : check.beganAt(),
                 isLast ? null : page.next(),
@@ -200,13 +202,13 @@ class Redeliverer {
     }
 
     private Predicate<String> findKnown(Hook hook, Stream<String> guids) {
-        Set<UUID> known = ledger.findKnown(
+        Set<UUID> known = ledgerQueries.findKnown(
                 guids.map(guid -> Ids.lowest(hook.source, guid)).toList());
         return guid -> known.contains(Ids.lowest(hook.source, guid));
     }
 
     private Duration requestNext(Hook hook, Check check) {
-        List<Missed> unchecked = tables.findUnchecked(check);
+        List<Missed> unchecked = redeliveryTables.findUnchecked(check);
         if (unchecked.isEmpty()) {
             finish(check);
             return INTERVAL;
@@ -215,12 +217,12 @@ class Redeliverer {
         boolean isSecretWrong = activity.isSecretWrong(hook.producer);
         for (Missed missed : unchecked) {
             if (isKnown.test(missed.guid())) {
-                tables.remove(check, missed);
+                redeliveryTables.remove(check, missed);
             } else if (missed.deliveredAt().isBefore(clock.instant().minus(maxAge))) {
                 if (missed.checks() <= GIVE_UP_AFTER_CHECKS) {
                     giveUp(hook, missed);
                 }
-                tables.remove(check, missed);
+                redeliveryTables.remove(check, missed);
             } else if (isSecretWrong) {
                 // Request one delivery per check, to find out when the secret has been corrected. This request does not
                 // count towards the delivery's five tries.
@@ -229,13 +231,13 @@ class Redeliverer {
                 return Collections.max(List.of(pause, INTERVAL_WITH_WRONG_SECRET));
             } else if (TRY_AFTER_CHECKS.contains(missed.checks())) {
                 Duration pause = request(hook, check, missed);
-                tables.markChecked(check, missed, missed.checks() + 1);
+                redeliveryTables.markChecked(check, missed, missed.checks() + 1);
                 return pause;
             } else {
                 if (missed.checks() == GIVE_UP_AFTER_CHECKS) {
                     giveUp(hook, missed);
                 }
-                tables.markChecked(check, missed, missed.checks() + 1);
+                redeliveryTables.markChecked(check, missed, missed.checks() + 1);
             }
         }
         return Duration.ZERO;
@@ -246,7 +248,7 @@ class Redeliverer {
      * always fails does not block the other deliveries.
      */
     private Duration request(Hook hook, Check check, Missed missed) {
-        tables.markChecked(check, missed, missed.checks());
+        redeliveryTables.markChecked(check, missed, missed.checks());
         log.info("Asking GitHub to redeliver the event {} of {}", missed.guid(), hook.producer);
         return hook.api.redeliver(missed.deliveryId());
     }
@@ -267,8 +269,8 @@ class Redeliverer {
                 .filter(gap -> !gap.from().isBefore(check.reliableFrom())
                         && gap.from().isAfter(clock.instant().minus(maxAge))
                         && gap.until().isBefore(check.listedUntil())
-                        && !tables.hasMissedSince(check, gap.from().minus(OVERLAP)))
+                        && !redeliveryTables.hasMissedSince(check, gap.from().minus(OVERLAP)))
                 .forEach(activity::closeGap);
-        tables.storeSuccess(check);
+        redeliveryTables.storeSuccess(check);
     }
 }

@@ -48,8 +48,8 @@ class CompatibilityCheck {
     private final RejectionRepository rejections;
     private final RejectionQueries rejectionQueries;
     private final Traffic traffic;
-    private final LedgerQueries receiptQueries;
-    private final LedgerRetention retention;
+    private final LedgerQueries ledgerQueries;
+    private final LedgerRetention ledgerRetention;
 
     CompatibilityCheck(
             ContractRegistry contracts,
@@ -58,16 +58,16 @@ class CompatibilityCheck {
             RejectionRepository rejections,
             RejectionQueries rejectionQueries,
             Traffic traffic,
-            LedgerQueries receiptQueries,
-            LedgerRetention retention) {
+            LedgerQueries ledgerQueries,
+            LedgerRetention ledgerRetention) {
         this.contracts = contracts;
         this.reader = reader;
         this.receipts = receipts;
         this.rejections = rejections;
         this.rejectionQueries = rejectionQueries;
         this.traffic = traffic;
-        this.receiptQueries = receiptQueries;
-        this.retention = retention;
+        this.ledgerQueries = ledgerQueries;
+        this.ledgerRetention = ledgerRetention;
     }
 
     /** Reports what the candidate would change. */
@@ -90,7 +90,7 @@ class CompatibilityCheck {
         Position end = Position.END.before(filter.to);
         Instant from = Objects.requireNonNullElse(filter.from, Instant.EPOCH);
         // Events whose data has expired cannot be tried, so they must not use up the sample.
-        Instant oldestData = retention.dataRemovedUntil();
+        Instant oldestData = ledgerRetention.dataRemovedUntil();
         if (oldestData.isAfter(from)) {
             if (rows.stream().anyMatch(row -> hasReceipts(row, filter.from, end.before(oldestData)))) {
                 comparison.markIncomplete();
@@ -101,7 +101,7 @@ class CompatibilityCheck {
         List<Traffic.Row> withData = rows.stream()
                 .filter(row -> !row.kind().period().isBefore(firstMonth))
                 .toList();
-        Sampler.Choice choice = new Sampler(traffic, receiptQueries, from, end).choose(withData);
+        Sampler.Choice choice = new Sampler(traffic, ledgerQueries, from, end).choose(withData);
         if (!choice.isComplete()) {
             comparison.markAsSampleOf(Traffic.countEvents(withData));
         }
@@ -132,7 +132,7 @@ class CompatibilityCheck {
 
     private boolean hasReceipts(Traffic.Row row, @Nullable Instant from, Position end) {
         return row.first().isBefore(end.time())
-                && !receiptQueries.findNewestOfKind(row.id(), from, end, 1).isEmpty();
+                && !ledgerQueries.findNewestOfKind(row.id(), from, end, 1).isEmpty();
     }
 
     private void addRejections(Specification<Rejection> solvable, Comparison comparison) {

@@ -37,13 +37,13 @@ final class Sampler {
     private static final int MAX_OF_KIND = 100;
 
     private final Traffic traffic;
-    private final LedgerQueries queries;
+    private final LedgerQueries ledgerQueries;
     private final Instant from;
     private final Position end;
 
-    Sampler(Traffic traffic, LedgerQueries queries, Instant from, Position end) {
+    Sampler(Traffic traffic, LedgerQueries ledgerQueries, Instant from, Position end) {
         this.traffic = traffic;
-        this.queries = queries;
+        this.ledgerQueries = ledgerQueries;
         this.from = from;
         this.end = end;
     }
@@ -110,7 +110,7 @@ final class Sampler {
     }
 
     private List<UUID> findNewest(Row kind, int limit) {
-        return queries.findNewestOfKind(kind.id(), from, end, limit).stream()
+        return ledgerQueries.findNewestOfKind(kind.id(), from, end, limit).stream()
                 .map(Position::id)
                 .toList();
     }

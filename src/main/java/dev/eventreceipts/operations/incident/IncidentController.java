@@ -18,11 +18,11 @@ import org.springframework.web.bind.annotation.RestController;
 class IncidentController {
 
     private final IncidentService incidents;
-    private final RejectionGroupService rejections;
+    private final RejectionGroupService rejectionGroups;
 
-    IncidentController(IncidentService incidents, RejectionGroupService rejections) {
+    IncidentController(IncidentService incidents, RejectionGroupService rejectionGroups) {
         this.incidents = incidents;
-        this.rejections = rejections;
+        this.rejectionGroups = rejectionGroups;
     }
 
     /** Open incidents with their totals, the most urgent first. */
@@ -66,6 +66,6 @@ class IncidentController {
     /** The stored events of a provider's unhandled types, by type and schema version. They are not incidents. */
     @GetMapping("/unhandled-types")
     Page<RejectionGroupService.Group> listUnhandledTypes(@RequestParam String producer, OffsetPaging paging) {
-        return rejections.read(rejections.findUnhandled(producer), paging);
+        return rejectionGroups.read(rejectionGroups.findUnhandled(producer), paging);
     }
 }

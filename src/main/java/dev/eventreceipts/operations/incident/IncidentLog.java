@@ -53,11 +53,11 @@ class IncidentLog {
     private static final Logger log = LoggerFactory.getLogger(IncidentLog.class);
 
     private final RejectionRepository rejections;
-    private final RejectionQueries queries;
+    private final RejectionQueries rejectionQueries;
     private final CloudEventReader reader;
     private final ContractRegistry contracts;
-    private final RejectionGroupService groups;
-    private final UnhandledTypePolicy unhandled;
+    private final RejectionGroupService rejectionGroups;
+    private final UnhandledTypePolicy unhandledTypes;
 
     private final Map<List<Object>, Bucket> limits = new ConcurrentHashMap<>();
 
@@ -72,17 +72,17 @@ class IncidentLog {
 
     IncidentLog(
             RejectionRepository rejections,
-            RejectionQueries queries,
+            RejectionQueries rejectionQueries,
             CloudEventReader reader,
             ContractRegistry contracts,
-            RejectionGroupService groups,
-            UnhandledTypePolicy unhandled) {
+            RejectionGroupService rejectionGroups,
+            UnhandledTypePolicy unhandledTypes) {
         this.rejections = rejections;
-        this.queries = queries;
+        this.rejectionQueries = rejectionQueries;
         this.reader = reader;
         this.contracts = contracts;
-        this.groups = groups;
-        this.unhandled = unhandled;
+        this.rejectionGroups = rejectionGroups;
+        this.unhandledTypes = unhandledTypes;
     }
 
     void logChange(Incident incident, boolean isNew) {
@@ -93,10 +93,10 @@ class IncidentLog {
         } else if (!incident.isOpen()) {
             log.info("{}", printable(incident.announcement(isNew)));
         } else {
-            String example = groups.findCauses(incident).stream()
+            String example = rejectionGroups.findCauses(incident).stream()
                     .findFirst()
                     .filter(cause -> incident.kind() == IncidentKind.EVENTS_REJECTED)
-                    .flatMap(queries::findFirstOpen)
+                    .flatMap(rejectionQueries::findFirstOpen)
                     .flatMap(rejections::findById)
                     .map(first -> " " + describe(first))
                     .orElse("");
@@ -106,7 +106,7 @@ class IncidentLog {
 
     @EventListener
     void enqueueUnhandled(RejectionStored stored) {
-        if (queued.size() < MAX_REMEMBERED && unhandled.contains(stored.cause())) {
+        if (queued.size() < MAX_REMEMBERED && unhandledTypes.contains(stored.cause())) {
             queued.putIfAbsent(stored.cause().hash(), stored.rejectionId());
         }
     }

@@ -33,7 +33,7 @@ public class IncidentService {
 
     private final IncidentTable table;
     private final IncidentWatcher watcher;
-    private final RejectionGroupService rejections;
+    private final RejectionGroupService rejectionGroups;
     private final ProducerActivity activity;
     private final AuditLog audit;
     private final Database database;
@@ -42,14 +42,14 @@ public class IncidentService {
     IncidentService(
             IncidentTable table,
             IncidentWatcher watcher,
-            RejectionGroupService rejections,
+            RejectionGroupService rejectionGroups,
             ProducerActivity activity,
             AuditLog audit,
             Database database,
             MissedEventService missed) {
         this.table = table;
         this.watcher = watcher;
-        this.rejections = rejections;
+        this.rejectionGroups = rejectionGroups;
         this.activity = activity;
         this.audit = audit;
         this.database = database;
@@ -85,7 +85,7 @@ public class IncidentService {
         return new OpenIncidents(
                 new Page<>(page.items().stream().map(this::toItem).toList(), page.next()),
                 open.size(),
-                rejections.sumUp());
+                rejectionGroups.sumUp());
     }
 
     /** Checks for incidents now, so that a page shows the effect of a repair at once. */
@@ -97,7 +97,7 @@ public class IncidentService {
     public List<Incident> findOpenAsLastChecked() {
         return table.findOpen().stream()
                 .sorted(BY_URGENCY
-                        .thenComparing(rejections.order())
+                        .thenComparing(rejectionGroups.order())
                         .thenComparing(Incident::startedAt)
                         .thenComparing(Incident::id))
                 .toList();
@@ -126,7 +126,7 @@ public class IncidentService {
     }
 
     private Item toItem(Incident incident) {
-        return new Item(incident, incident.isOpen() ? rejections.findOf(incident) : List.of());
+        return new Item(incident, incident.isOpen() ? rejectionGroups.findOf(incident) : List.of());
     }
 
     /**

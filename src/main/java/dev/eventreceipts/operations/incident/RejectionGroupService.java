@@ -53,7 +53,7 @@ public class RejectionGroupService implements IncidentDetector {
     private static final String OWN_EVENTS = "own/";
     private static final int MAX_GROUPS_PER_INCIDENT = 10;
 
-    private final RejectionQueries rejections;
+    private final RejectionQueries rejectionQueries;
     private final ProducerRegistry producers;
     private final ContractRegistry contracts;
     private final DatabaseClock clock;
@@ -67,8 +67,11 @@ public class RejectionGroupService implements IncidentDetector {
     private record Counts(Map<RejectionCause, Long> byCause, Map<String, List<RejectionCause>> byIncident) {}
 
     RejectionGroupService(
-            RejectionQueries rejections, ProducerRegistry producers, ContractRegistry contracts, DatabaseClock clock) {
-        this.rejections = rejections;
+            RejectionQueries rejectionQueries,
+            ProducerRegistry producers,
+            ContractRegistry contracts,
+            DatabaseClock clock) {
+        this.rejectionQueries = rejectionQueries;
         this.producers = producers;
         this.contracts = contracts;
         this.clock = clock;
@@ -113,7 +116,7 @@ public class RejectionGroupService implements IncidentDetector {
 
     @Override
     public List<Finding> detect() {
-        Map<RejectionCause, Long> counts = rejections.countOpenByCause();
+        Map<RejectionCause, Long> counts = rejectionQueries.countOpenByCause();
         Map<String, List<RejectionCause>> byIncident = counts.keySet().stream()
                 .collect(Collectors.groupingBy(
                         RejectionGroupService::incidentOf, LinkedHashMap::new, Collectors.toList()));
@@ -137,7 +140,7 @@ public class RejectionGroupService implements IncidentDetector {
                         .filter(provider -> provider.definition().sameIdInAllVersions())
                         .filter(provider -> provider.secrets().size() > 1 || provider.hasTenants())
                         .isPresent()
-                && !rejections.hasOpenBefore(cause, clock.instant().minus(RejectionResolver.TIME_FOR_COPY));
+                && !rejectionQueries.hasOpenBefore(cause, clock.instant().minus(RejectionResolver.TIME_FOR_COPY));
     }
 
     /** The {@link Incident#cause} of the incident to which rejections with this cause belong. */
@@ -249,7 +252,7 @@ public class RejectionGroupService implements IncidentDetector {
                 .collect(Collectors.groupingBy(RejectionCause::consumer, Collectors.summingLong(all::get)));
         long ofLargestConsumer = byConsumer.values().stream().reduce(0L, Math::max);
         OptionalLong ofConsumers =
-                byConsumer.size() < 2 ? OptionalLong.of(ofLargestConsumer) : rejections.countEventsOfConsumers();
+                byConsumer.size() < 2 ? OptionalLong.of(ofLargestConsumer) : rejectionQueries.countEventsOfConsumers();
         long ofNoConsumer = all.keySet().stream()
                 .filter(cause -> cause.consumer() == null)
                 .mapToLong(all::get)
@@ -257,21 +260,21 @@ public class RejectionGroupService implements IncidentDetector {
         return new Totals(
                 ofConsumers.orElse(ofLargestConsumer) + ofNoConsumer,
                 ofConsumers.isPresent() && all.size() < RejectionQueries.MAX_CAUSES,
-                sumUpUnhandled(rejections.countUnhandledByCause()));
+                sumUpUnhandled(rejectionQueries.countUnhandledByCause()));
     }
 
     /**
      * Returns the causes of a provider's stored events to whose types no consumer subscribes, the most frequent first.
      */
     public List<RejectionCause> findUnhandled(String producer) {
-        return rejections.countUnhandledByCause().keySet().stream()
+        return rejectionQueries.countUnhandledByCause().keySet().stream()
                 .filter(cause -> producer.equals(cause.producer()))
                 .toList();
     }
 
     /** The rejections with this cause and one of these resolutions; empty if there are none. */
     public Optional<Group> find(RejectionCause cause, Resolution... resolutions) {
-        return rejections
+        return rejectionQueries
                 .countCause(cause, List.of(resolutions))
                 .map(found -> new Group(
                         title(cause),

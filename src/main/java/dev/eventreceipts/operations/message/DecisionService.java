@@ -69,11 +69,11 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
     private static final int MAX_AUDITED_QUERY = 2_000;
 
     private final Database database;
-    private final DecisionStore store;
+    private final DecisionStore decisionStore;
     private final AuditLog audit;
-    private final AuditItemTable audited;
-    private final MessageSearch search;
-    private final MessageRepository stored;
+    private final AuditItemTable auditItems;
+    private final MessageSearch messageSearch;
+    private final MessageRepository messages;
     private final JobService jobs;
     private final WorkerManager workers;
     private final ContractRegistry contracts;
@@ -149,20 +149,20 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
 
     DecisionService(
             Database database,
-            DecisionStore store,
+            DecisionStore decisionStore,
             AuditLog audit,
-            AuditItemTable audited,
-            MessageSearch search,
-            MessageRepository stored,
+            AuditItemTable auditItems,
+            MessageSearch messageSearch,
+            MessageRepository messages,
             JobService jobs,
             WorkerManager workers,
             ContractRegistry contracts) {
         this.database = database;
-        this.store = store;
+        this.decisionStore = decisionStore;
         this.audit = audit;
-        this.audited = audited;
-        this.search = search;
-        this.stored = stored;
+        this.auditItems = auditItems;
+        this.messageSearch = messageSearch;
+        this.messages = messages;
         this.jobs = jobs;
         this.workers = workers;
         this.contracts = contracts;
@@ -218,7 +218,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
             found.addAll(page.items());
         }
         return new Preview(
-                stored.findByIdIn(found.stream().map(OutboxMessage::id).toList()), page.next() == null);
+                messages.findByIdIn(found.stream().map(OutboxMessage::id).toList()), page.next() == null);
     }
 
     /**
@@ -226,7 +226,8 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
      * newer one at the target.
      */
     private Page<OutboxMessage> findPage(MessageFilter filter, Command command, Paging paging) {
-        return search.search(filter.until(command.seenAt), command.outcomes)
+        return messageSearch
+                .search(filter.until(command.seenAt), command.outcomes)
                 .oldestFirst()
                 .read(paging);
     }
@@ -244,13 +245,13 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
     @Override
     public Step findNextStep(Job job, Selection selection, Paging paging) {
         Page<OutboxMessage> page = findPage(selection.filter, selection.command, paging);
-        return Step.fromPage(page, OutboxMessage::id, messages -> {
-            List<UUID> ids = messages.stream().map(OutboxMessage::id).toList();
+        return Step.fromPage(page, OutboxMessage::id, found -> {
+            List<UUID> ids = found.stream().map(OutboxMessage::id).toList();
             boolean isResend = selection.command.decision == Decision.RESEND;
             int changed = decide(ids, selection.command, isResend ? selection.filter : null);
             List<String> results = new ArrayList<>(Collections.nCopies(changed, CHANGED));
             if (isResend) {
-                messages.stream()
+                found.stream()
                         .filter(message -> message.receipt().lacksData())
                         .forEach(message -> results.add(WITHOUT_DATA));
             }
@@ -266,19 +267,19 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
      * @return how many messages were changed
      * @throws ProblemException with 400 if the decision needs a reason, and has none
      */
-    public int decide(List<UUID> messages, Command command) {
-        return decide(messages, command, null);
+    public int decide(List<UUID> ids, Command command) {
+        return decide(ids, command, null);
     }
 
     /** @param filter for the audit entry; null to name only the message, or the consumer of several */
-    private int decide(List<UUID> messages, Command command, @Nullable MessageFilter filter) {
+    private int decide(List<UUID> ids, Command command, @Nullable MessageFilter filter) {
         return database.inWriteTransaction(() -> {
-            List<UUID> locked = store.lock(messages, command.decision, command.states(), command.seenAt);
+            List<UUID> locked = decisionStore.lock(ids, command.decision, command.states(), command.seenAt);
             if (!StringUtils.hasText(command.reason)) {
-                command.requireReason(stored.findByIdIn(locked).stream().anyMatch(OutboxMessage::mayHaveArrived));
+                command.requireReason(messages.findByIdIn(locked).stream().anyMatch(OutboxMessage::mayHaveArrived));
             }
-            List<UUID> changed = store.change(locked, command.decision);
-            List<String> consumers = store.findConsumers(changed);
+            List<UUID> changed = decisionStore.change(locked, command.decision);
+            List<String> consumers = decisionStore.findConsumers(changed);
             if (command.decision.needsTarget()) {
                 probeAfterCommit(consumers);
             }
@@ -290,7 +291,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
             } else if (!paths.isEmpty()) {
                 String list = filter == null ? toListPath(consumers) : toListPath(filter);
                 String outcome = paths.size() + " " + state;
-                audited.add(audit.add(command.operator, action, list, command.reason, outcome), paths);
+                auditItems.add(audit.add(command.operator, action, list, command.reason, outcome), paths);
             }
             return changed.size();
         });

@@ -37,7 +37,7 @@ import org.springframework.web.bind.annotation.RestController;
 class MessageController {
 
     private final MessageRepository messages;
-    private final MessageSearch search;
+    private final MessageSearch messageSearch;
     private final DecisionService decisions;
     private final ContractRegistry contracts;
     private final BacklogService backlogs;
@@ -45,13 +45,13 @@ class MessageController {
 
     MessageController(
             MessageRepository messages,
-            MessageSearch search,
+            MessageSearch messageSearch,
             DecisionService decisions,
             ContractRegistry contracts,
             BacklogService backlogs,
             PauseService pauses) {
         this.messages = messages;
-        this.search = search;
+        this.messageSearch = messageSearch;
         this.decisions = decisions;
         this.contracts = contracts;
         this.backlogs = backlogs;
@@ -110,7 +110,7 @@ class MessageController {
     @GetMapping("/messages")
     @Operation(summary = "Messages to targets, the latest change first; by default, the unfinished ones")
     Page<MessageView> listMessages(MessageFilter filter, Paging paging) {
-        return search.find(filter, paging, "receipt.event").map(OutboxMessage::view);
+        return messageSearch.find(filter, paging, "receipt.event").map(OutboxMessage::view);
     }
 
     @GetMapping("/messages/{id}")
@@ -214,7 +214,7 @@ class MessageController {
 
     /** A mistyped id would silently match nothing. A former consumer is known as long as it has messages. */
     private boolean isKnown(String consumer) {
-        return !contracts.history(consumer).revisions().isEmpty() || search.hasMessagesOf(consumer);
+        return !contracts.history(consumer).revisions().isEmpty() || messageSearch.hasMessagesOf(consumer);
     }
 
     private Command toCommand(Decision decision, List<EventOutcome> outcomes, @Nullable DecisionRequest body) {

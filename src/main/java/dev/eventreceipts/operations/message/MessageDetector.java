@@ -53,7 +53,7 @@ class MessageDetector implements IncidentDetector {
 
     private static final int MAX_RESULTS = 3;
 
-    private final MessageQueries counts;
+    private final MessageQueries messageQueries;
     private final MissingTargetFinder missingTargets;
     private final ContractRegistry contracts;
     private final DatabaseClock clock;
@@ -80,13 +80,13 @@ class MessageDetector implements IncidentDetector {
     }
 
     MessageDetector(
-            MessageQueries counts,
+            MessageQueries messageQueries,
             MissingTargetFinder missingTargets,
             ContractRegistry contracts,
             DatabaseClock clock,
             PauseService pauses,
             Database database) {
-        this.counts = counts;
+        this.messageQueries = messageQueries;
         this.missingTargets = missingTargets;
         this.contracts = contracts;
         this.clock = clock;
@@ -98,13 +98,13 @@ class MessageDetector implements IncidentDetector {
     public List<Finding> detect() {
         List<Finding> findings = new ArrayList<>();
         pauses.findAll().forEach(pause -> findings.add(describePause(pause)));
-        List<String> consumers = counts.findConsumers(MessageState.UNFINISHED);
+        List<String> consumers = messageQueries.findConsumers(MessageState.UNFINISHED);
         if (consumers.isEmpty()) {
             return findings;
         }
         Set<String> paused = pauses.findPausedOrJustResumed();
         Map<String, MissingTarget> missing = missingTargets.findAmong(consumers);
-        List<Cause> failures = counts.countFailures();
+        List<Cause> failures = messageQueries.countFailures();
         for (String consumer : consumers) {
             findings.addAll(detect(findSymptoms(consumer, failures), paused.contains(consumer), missing.get(consumer)));
         }
@@ -135,7 +135,7 @@ class MessageDetector implements IncidentDetector {
         List<Cause> postponed = causes.stream().filter(Cause::postponed).toList();
         List<Cause> failures =
                 causes.stream().filter(cause -> !cause.postponed()).toList();
-        List<Failure> lastFailures = failures.isEmpty() ? List.of() : counts.findLastFailures(consumer);
+        List<Failure> lastFailures = failures.isEmpty() ? List.of() : messageQueries.findLastFailures(consumer);
         return new Symptoms(consumer, failures, lastFailures, postponed, clock.instant());
     }
 
@@ -161,7 +161,7 @@ class MessageDetector implements IncidentDetector {
                 .filter(symptoms::hasRetryPeriodPassed);
         return Stream.concat(startByBreakerRule, startsOfLongRetries)
                 .max(Comparator.naturalOrder())
-                .filter(start -> !counts.hasSucceededSince(symptoms.consumer(), start));
+                .filter(start -> !messageQueries.hasSucceededSince(symptoms.consumer(), start));
     }
 
     private static List<Cause> findFailuresToDecide(Symptoms symptoms) {
@@ -195,7 +195,8 @@ class MessageDetector implements IncidentDetector {
         if (!failure.isUnavailable()) {
             return true;
         }
-        return counts.findFirstSuccess(consumer, failure.firstFailedAt())
+        return messageQueries
+                .findFirstSuccess(consumer, failure.firstFailedAt())
                 .filter(success -> success.isBefore(failure.failedAt()))
                 .isPresent();
     }
@@ -203,7 +204,7 @@ class MessageDetector implements IncidentDetector {
     /** @param isFailing whether an incident explains the messages that wait behind a failed one */
     private Optional<Overdue> findOldestOverdue(Symptoms symptoms, boolean isFailing) {
         Stream<Overdue> overdue =
-                counts.findOverdue(symptoms.consumer(), symptoms.now().minus(OVERDUE)).stream();
+                messageQueries.findOverdue(symptoms.consumer(), symptoms.now().minus(OVERDUE)).stream();
         Stream<Overdue> postponed = symptoms.postponed().stream()
                 .filter(cause -> cause.since().plus(patienceWith(cause)).isBefore(symptoms.now()))
                 .map(cause -> new Overdue(cause.since(), false));
@@ -220,7 +221,7 @@ class MessageDetector implements IncidentDetector {
     // The wording
 
     private Finding describePause(PauseService.Pause pause) {
-        CappedCount waiting = counts.count(pause.consumer(), MessageState.ON_THE_WAY);
+        CappedCount waiting = messageQueries.count(pause.consumer(), MessageState.ON_THE_WAY);
         String ended = pauses.hasConsumerEnded(pause)
                 ? " The consumer has ended, because no running instance declares it, so it misses new events."
                         + " If you deploy it again, replay them before you resume it."
@@ -246,7 +247,9 @@ class MessageDetector implements IncidentDetector {
                 MissingTarget.INCIDENT_CAUSE,
                 "Events of %s cannot be delivered".formatted(missing.consumer()),
                 "The cause: %s. %s.".formatted(missing.cause(), missing.fix()),
-                counts.count(missing.consumer(), MessageState.UNFINISHED).value(),
+                messageQueries
+                        .count(missing.consumer(), MessageState.UNFINISHED)
+                        .value(),
                 now);
     }
 
@@ -261,7 +264,7 @@ class MessageDetector implements IncidentDetector {
                         ? "Events do not reach " + target
                         : "Events of %s do not reach %s".formatted(consumer, target),
                 "The cause: %s. The events are stored.".formatted(latest.result()),
-                counts.count(consumer, MessageState.UNFINISHED).value(),
+                messageQueries.count(consumer, MessageState.UNFINISHED).value(),
                 start);
     }
 
@@ -302,7 +305,7 @@ class MessageDetector implements IncidentDetector {
                 "Events for %s are overdue".formatted(consumer),
                 "An event of the consumer %s is still not delivered, although it was due at %s. %s"
                         .formatted(consumer, Finding.format(oldest.since()), advice),
-                counts.count(consumer, MessageState.ON_THE_WAY).value(),
+                messageQueries.count(consumer, MessageState.ON_THE_WAY).value(),
                 symptoms.now());
     }
 }

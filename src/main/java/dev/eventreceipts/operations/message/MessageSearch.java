@@ -30,20 +30,20 @@ import org.springframework.stereotype.Component;
 public class MessageSearch {
 
     private final MessageRepository messages;
-    private final MessageQueries queries;
-    private final LedgerQueries ledger;
+    private final MessageQueries messageQueries;
+    private final LedgerQueries ledgerQueries;
     private final Traffic traffic;
     private final Database database;
 
     MessageSearch(
             MessageRepository messages,
-            MessageQueries queries,
-            LedgerQueries ledger,
+            MessageQueries messageQueries,
+            LedgerQueries ledgerQueries,
             Traffic traffic,
             Database database) {
         this.messages = messages;
-        this.queries = queries;
-        this.ledger = ledger;
+        this.messageQueries = messageQueries;
+        this.ledgerQueries = ledgerQueries;
         this.traffic = traffic;
         this.database = database;
     }
@@ -102,7 +102,7 @@ public class MessageSearch {
 
     /** Returns one condition for each index range that can have matching messages: one for each consumer and state. */
     private List<Specification<OutboxMessage>> findRanges(MessageFilter filter, List<MessageState> states) {
-        return queries.findRanges(states).stream()
+        return messageQueries.findRanges(states).stream()
                 .filter(range -> filter.consumer() == null || range.consumer().equals(filter.consumer()))
                 .map(range -> new StateRange(false, range.state(), range.consumer()))
                 .distinct()
@@ -114,11 +114,11 @@ public class MessageSearch {
     }
 
     boolean hasMessagesOf(String consumer) {
-        return queries.findConsumers(List.of(MessageState.values())).contains(consumer);
+        return messageQueries.findConsumers(List.of(MessageState.values())).contains(consumer);
     }
 
     public Set<String> findConsumersWithFailedMessages() {
-        return Set.copyOf(queries.findConsumers(List.of(MessageState.FAILED)));
+        return Set.copyOf(messageQueries.findConsumers(List.of(MessageState.FAILED)));
     }
 
     /** The failed messages of a listener whose last attempt had this result, with their events' data. */
@@ -138,6 +138,6 @@ public class MessageSearch {
         var kinds = Traffic.Filter.ofEvents(filter.consumer(), filter.source(), filter.type());
         return Optional.ofNullable(filter.id())
                 .flatMap(id -> traffic.findLowestIds(kinds, id))
-                .map(ledger::findReceiptIds);
+                .map(ledgerQueries::findReceiptIds);
     }
 }

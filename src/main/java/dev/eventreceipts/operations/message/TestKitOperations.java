@@ -18,33 +18,33 @@ import org.springframework.stereotype.Component;
 @Component
 public class TestKitOperations {
 
-    private final MessageQueries queries;
+    private final MessageQueries messageQueries;
     private final MessageRepository messages;
-    private final DecisionStore store;
+    private final DecisionStore decisionStore;
     private final DecisionService decisions;
     private final WorkerManager workers;
 
     TestKitOperations(
-            MessageQueries queries,
+            MessageQueries messageQueries,
             MessageRepository messages,
-            DecisionStore store,
+            DecisionStore decisionStore,
             DecisionService decisions,
             WorkerManager workers) {
-        this.queries = queries;
+        this.messageQueries = messageQueries;
         this.messages = messages;
-        this.store = store;
+        this.decisionStore = decisionStore;
         this.decisions = decisions;
         this.workers = workers;
     }
 
     /** See {@link DecisionStore#skipWait}. */
     public void skipWait(List<OutboxMessage> waiting) {
-        store.skipWait(waiting);
+        decisionStore.skipWait(waiting);
     }
 
     /** See {@link MessageQueries#findBlocker}. */
     public Optional<OutboxMessage> findBlocker(UUID id) {
-        return queries.findBlocker(id).flatMap(messages::findById);
+        return messageQueries.findBlocker(id).flatMap(messages::findById);
     }
 
     /** Closes this instance's circuit breakers for the consumers of these messages, and wakes their workers. */

@@ -32,29 +32,29 @@ public class DismissalService implements JobKind<RejectionFilter> {
 
     private final RejectionRepository rejections;
     private final OpenRejectionTable openRejections;
-    private final RejectionQueries queries;
-    private final UnhandledTypePolicy unhandled;
+    private final RejectionQueries rejectionQueries;
+    private final UnhandledTypePolicy unhandledTypes;
     private final Database database;
     private final AuditLog audit;
-    private final AuditItemTable audited;
+    private final AuditItemTable auditItems;
     private final JobService jobs;
 
     DismissalService(
             RejectionRepository rejections,
             OpenRejectionTable openRejections,
-            RejectionQueries queries,
-            UnhandledTypePolicy unhandled,
+            RejectionQueries rejectionQueries,
+            UnhandledTypePolicy unhandledTypes,
             Database database,
             AuditLog audit,
-            AuditItemTable audited,
+            AuditItemTable auditItems,
             JobService jobs) {
         this.rejections = rejections;
         this.openRejections = openRejections;
-        this.queries = queries;
-        this.unhandled = unhandled;
+        this.rejectionQueries = rejectionQueries;
+        this.unhandledTypes = unhandledTypes;
         this.database = database;
         this.audit = audit;
-        this.audited = audited;
+        this.auditItems = auditItems;
         this.jobs = jobs;
     }
 
@@ -77,7 +77,7 @@ public class DismissalService implements JobKind<RejectionFilter> {
         if (!wasOpen) {
             throw Replayer.rejectionIsClosed();
         }
-        if (!wasUnhandled && !queries.hasOpenBefore(id, Position.END.time())) {
+        if (!wasUnhandled && !rejectionQueries.hasOpenBefore(id, Position.END.time())) {
             String type = rejection.event().type();
             noteDismissal(new RejectionCause(
                     rejection.reason(), rejection.consumer(), rejection.producer(), rejection.schemaVersion(), type));
@@ -115,7 +115,7 @@ public class DismissalService implements JobKind<RejectionFilter> {
      */
     private void noteDismissal(RejectionCause dismissed) {
         if (findIncidentsOfType(dismissed).allMatch(dismissed::equals)) {
-            unhandled.noteDismissal(dismissed);
+            unhandledTypes.noteDismissal(dismissed);
         }
     }
 
@@ -127,7 +127,7 @@ public class DismissalService implements JobKind<RejectionFilter> {
         if (cause.consumer() != null) {
             return Stream.empty();
         }
-        return queries.countOpenByCause().keySet().stream()
+        return rejectionQueries.countOpenByCause().keySet().stream()
                 .filter(open -> cause.equals(new RejectionCause(
                         open.reason(), open.consumer(), open.producer(), cause.schemaVersion(), open.type())));
     }
@@ -156,7 +156,7 @@ public class DismissalService implements JobKind<RejectionFilter> {
             if (dismissed > 0) {
                 UUID entry =
                         audit.add(job.operator(), "dismiss", "/rejections", job.reason(), dismissed + " dismissed");
-                audited.add(entry, Replayer.paths(open));
+                auditItems.add(entry, Replayer.paths(open));
             }
             return Collections.nCopies(dismissed, "dismissed");
         });

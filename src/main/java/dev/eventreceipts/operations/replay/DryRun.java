@@ -40,7 +40,7 @@ public final class DryRun {
 
     private final StoredInput input;
     private final Rejection rejection;
-    private final List<RecordingResult> ledgerOutcomes;
+    private final List<RecordingResult> ledgerResults;
     private final Map<UUID, List<Recording>> recordings;
 
     /** The ids of those {@link #rejectedByOthers} that are already stored, as open or dismissed rejections. */
@@ -52,24 +52,24 @@ public final class DryRun {
     private final List<UUID> corrections = new ArrayList<>();
 
     /** The ledger's result for each valid event, without the rejections that a later correction has made obsolete. */
-    private final List<RecordingResult> outcomes = new ArrayList<>();
+    private final List<RecordingResult> results = new ArrayList<>();
 
     /**
-     * @param ledgerOutcomes the ledger's outcome for each valid event
+     * @param ledgerResults the ledger's result for each valid event
      * @param recordings of the input's events, by {@link Ids#lowest(UUID)}
      * @param findStored tells which of the given rejections are already stored, as open or dismissed
      */
     DryRun(
             StoredInput input,
-            List<RecordingResult> ledgerOutcomes,
+            List<RecordingResult> ledgerResults,
             Map<UUID, List<Recording>> recordings,
             Function<List<NewRejection>, Set<UUID>> findStored) {
         this.input = input;
         this.rejection = input.rejection();
-        this.ledgerOutcomes = ledgerOutcomes;
+        this.ledgerResults = ledgerResults;
         this.recordings = recordings;
         boolean isWebhook = input.validEvents().stream().anyMatch(event -> event.provider() != null);
-        ledgerOutcomes.forEach(outcome -> outcomes.add(isWebhook ? outcome : withoutCorrectedRejections(outcome)));
+        ledgerResults.forEach(result -> results.add(isWebhook ? result : withoutCorrectedRejections(result)));
         this.areInvalidEventsCorrected =
                 input.invalidEvents().stream().allMatch(event -> addCorrections(event, rejection.consumer()));
         this.otherRejections = findStored.apply(rejectedByOthers());
@@ -84,7 +84,7 @@ public final class DryRun {
 
     /** This dry run after the rejections of other consumers have been stored. It does not read the ledger again. */
     DryRun withOtherRejections(Function<List<NewRejection>, Set<UUID>> findStored) {
-        return new DryRun(input, ledgerOutcomes, recordings, findStored);
+        return new DryRun(input, ledgerResults, recordings, findStored);
     }
 
     /**
@@ -93,7 +93,7 @@ public final class DryRun {
      */
     public boolean isResolvable() {
         return areInvalidEventsCorrected
-                && outcomes.stream().noneMatch(RecordingResult::hasEffect)
+                && results.stream().noneMatch(RecordingResult::hasEffect)
                 && rejections().noneMatch(this::isOwn)
                 && rejectedByOthers().stream().allMatch(other -> otherRejections.contains(other.id()));
     }
@@ -101,9 +101,9 @@ public final class DryRun {
     /** Whether the cause is gone: a replay would close the rejection, and each event would have a receipt. */
     public boolean isFixed() {
         boolean isAccepted = rejections().noneMatch(this::isOwn)
-                && outcomes.stream()
-                        .allMatch(outcome -> outcome.rejections().isEmpty()
-                                || !outcome.receipts().isEmpty());
+                && results.stream()
+                        .allMatch(result -> result.rejections().isEmpty()
+                                || !result.receipts().isEmpty());
         return input.isValid() ? isAccepted : isResolvable();
     }
 
@@ -116,14 +116,14 @@ public final class DryRun {
             return new Result(List.of(new RecordingResult(invalid)), false);
         }
         List<RecordingResult> responses = new ArrayList<>();
-        for (int i = 0; i < ledgerOutcomes.size(); i++) {
-            RecordingResult outcome = ledgerOutcomes.get(i);
+        for (int i = 0; i < ledgerResults.size(); i++) {
+            RecordingResult result = ledgerResults.get(i);
             List<RejectionDetails> rejections = new ArrayList<>();
-            for (RejectionDetails rejected : outcome.rejections()) {
+            for (RejectionDetails rejected : result.rejections()) {
                 NewRejection other = toNewRejection(i, rejected);
                 rejections.add(!isOwn(rejected) && otherRejections.contains(other.id()) ? other.asStored() : rejected);
             }
-            responses.add(new RecordingResult(outcome.event(), outcome.receipts(), rejections));
+            responses.add(new RecordingResult(result.event(), result.receipts(), rejections));
         }
         return new Result(responses, ((ReadResult.Valid) input.read()).batch());
     }
@@ -135,7 +135,7 @@ public final class DryRun {
 
     /** Whether a replay would record an event. */
     boolean hasEffect() {
-        return input.isValid() && outcomes.stream().anyMatch(RecordingResult::hasEffect);
+        return input.isValid() && results.stream().anyMatch(RecordingResult::hasEffect);
     }
 
     StoredInput input() {
@@ -144,8 +144,8 @@ public final class DryRun {
 
     /** The ids of the receipts of the input's events and of their corrections. */
     private List<UUID> receipts() {
-        Stream<UUID> recorded = outcomes.stream()
-                .flatMap(outcome -> outcome.receipts().stream())
+        Stream<UUID> recorded = results.stream()
+                .flatMap(result -> result.receipts().stream())
                 .map(entry -> entry.receipt().id());
         return Stream.concat(recorded, corrections.stream()).distinct().toList();
     }
@@ -156,8 +156,8 @@ public final class DryRun {
      */
     List<NewRejection> rejectedByOthers() {
         List<NewRejection> others = new ArrayList<>();
-        for (int i = 0; i < outcomes.size(); i++) {
-            for (RejectionDetails rejected : outcomes.get(i).rejections()) {
+        for (int i = 0; i < results.size(); i++) {
+            for (RejectionDetails rejected : results.get(i).rejections()) {
                 if (!isOwn(rejected)) {
                     others.add(toNewRejection(i, rejected));
                 }
@@ -194,15 +194,15 @@ public final class DryRun {
      * known id with different content) is never removed, because only a person can tell which of the two events is
      * right.
      */
-    private RecordingResult withoutCorrectedRejections(RecordingResult outcome) {
+    private RecordingResult withoutCorrectedRejections(RecordingResult result) {
         List<RejectionDetails> rejections = new ArrayList<>();
-        for (RejectionDetails rejected : outcome.rejections()) {
+        for (RejectionDetails rejected : result.rejections()) {
             boolean isConflict = rejected.violations().get(0).reason() == Reason.IDENTITY_CONFLICT;
-            if (isConflict || !addCorrections(outcome.event(), rejected.consumer())) {
+            if (isConflict || !addCorrections(result.event(), rejected.consumer())) {
                 rejections.add(rejected);
             }
         }
-        return new RecordingResult(outcome.event(), outcome.receipts(), rejections);
+        return new RecordingResult(result.event(), result.receipts(), rejections);
     }
 
     /**
@@ -224,6 +224,6 @@ public final class DryRun {
     }
 
     private Stream<RejectionDetails> rejections() {
-        return outcomes.stream().flatMap(outcome -> outcome.rejections().stream());
+        return results.stream().flatMap(result -> result.rejections().stream());
     }
 }

@@ -43,7 +43,7 @@ public class DryRunService {
     private final ValidationService validation;
     private final CloudEventReader reader;
     private final ContractRegistry contracts;
-    private final LedgerReplay ledger;
+    private final LedgerReplay ledgerReplay;
     private final LedgerQueries ledgerQueries;
     private final RejectionStore rejectionStore;
     private final ProducerRegistry producers;
@@ -52,14 +52,14 @@ public class DryRunService {
             ValidationService validation,
             CloudEventReader reader,
             ContractRegistry contracts,
-            LedgerReplay ledger,
+            LedgerReplay ledgerReplay,
             LedgerQueries ledgerQueries,
             RejectionStore rejectionStore,
             ProducerRegistry producers) {
         this.validation = validation;
         this.reader = reader;
         this.contracts = contracts;
-        this.ledger = ledger;
+        this.ledgerReplay = ledgerReplay;
         this.ledgerQueries = ledgerQueries;
         this.rejectionStore = rejectionStore;
         this.producers = producers;
@@ -114,12 +114,12 @@ public class DryRunService {
     List<DryRun> run(List<StoredInput> inputs) {
         List<Candidate.Valid> events =
                 inputs.stream().flatMap(input -> input.validEvents().stream()).toList();
-        Iterator<RecordingResult> outcomes = ledger.dryRun(events).iterator();
+        Iterator<RecordingResult> results = ledgerReplay.dryRun(events).iterator();
         Map<UUID, List<Recording>> recordings = findRecordings(inputs);
         List<DryRun> runs = new ArrayList<>();
         for (StoredInput input : inputs) {
             List<RecordingResult> own =
-                    input.validEvents().stream().map(event -> outcomes.next()).toList();
+                    input.validEvents().stream().map(event -> results.next()).toList();
 
             runs.add(new DryRun(input, own, recordings, rejectionStore::findUnresolved));
         }

@@ -59,7 +59,7 @@ class EventReplayer {
     private static final Set<EventOutcome> NOT_HANDLED =
             Set.of(EventOutcome.RECORDED, EventOutcome.FILTERED, EventOutcome.DISMISSED);
 
-    private final LedgerReplay ledger;
+    private final LedgerReplay ledgerReplay;
     private final LedgerQueries ledgerQueries;
     private final RejectionRepository rejections;
     private final RejectionStore rejectionStore;
@@ -69,7 +69,7 @@ class EventReplayer {
     private final ReceiptRepository receipts;
 
     EventReplayer(
-            LedgerReplay ledger,
+            LedgerReplay ledgerReplay,
             LedgerQueries ledgerQueries,
             RejectionRepository rejections,
             RejectionStore rejectionStore,
@@ -77,7 +77,7 @@ class EventReplayer {
             DryRunService dryRuns,
             RejectionResolver resolver,
             ReceiptRepository receipts) {
-        this.ledger = ledger;
+        this.ledgerReplay = ledgerReplay;
         this.ledgerQueries = ledgerQueries;
         this.rejections = rejections;
         this.rejectionStore = rejectionStore;
@@ -92,9 +92,9 @@ class EventReplayer {
      *
      * @param event with the verdict of the one consumer
      * @param hasOwnRejection whether the event comes from an open rejection of this consumer
-     * @param outcome what the ledger has decided, or would decide
+     * @param result what the ledger has decided, or would decide
      */
-    record Item(Candidate.Valid event, boolean hasOwnRejection, RecordingResult outcome) {
+    record Item(Candidate.Valid event, boolean hasOwnRejection, RecordingResult result) {
 
         UUID receiptId() {
             return event.receiptIds().get(0);
@@ -118,20 +118,20 @@ class EventReplayer {
         }
 
         /** See {@link ReplayJob#results}. */
-        String result() {
+        String label() {
             if (isRejected()) {
-                return outcome.rejections().get(0).reason();
+                return result.rejections().get(0).reason();
             }
             if (lacksMessage()) {
                 return DeliveryState.EFFECT_RECORDED.text();
             }
             return receipts().anyMatch(receipt -> receipt.filteredBy() != null)
                     ? FILTERED
-                    : outcome.state().text();
+                    : result.state().text();
         }
 
         private boolean isRejected() {
-            return !outcome.rejections().isEmpty();
+            return !result.rejections().isEmpty();
         }
 
         /**
@@ -145,7 +145,7 @@ class EventReplayer {
         }
 
         private Stream<ReceiptView> receipts() {
-            return outcome.receipts().stream().map(RecordingResult.Entry::receipt);
+            return result.receipts().stream().map(RecordingResult.Entry::receipt);
         }
     }
 
@@ -157,10 +157,11 @@ class EventReplayer {
         List<Item> predicted = findUnprocessed(page, consumer, snapshot);
         // Store the rejections first, because the receipt of a corrected event resolves only an earlier rejection.
         storeRejections(predicted);
-        Iterator<RecordingResult> outcomes =
-                ledger.replay(predicted.stream().map(Item::event).toList()).iterator();
+        Iterator<RecordingResult> results = ledgerReplay
+                .replay(predicted.stream().map(Item::event).toList())
+                .iterator();
         List<Item> replayed = predicted.stream()
-                .map(item -> new Item(item.event, item.hasOwnRejection, outcomes.next()))
+                .map(item -> new Item(item.event, item.hasOwnRejection, results.next()))
                 .toList();
         storeRejections(replayed); // A concurrent delivery may have used an id for different content.
         resolver.resolveWherePossible(page.rejected());
@@ -202,10 +203,10 @@ class EventReplayer {
     }
 
     private boolean isUnprocessed(Item item) {
-        if (item.outcome().erased()) {
+        if (item.result().erased()) {
             return false;
         }
-        if (item.isRejected() || item.outcome().hasEffect()) {
+        if (item.isRejected() || item.result().hasEffect()) {
             return true;
         }
         return item.lacksMessage()
@@ -235,7 +236,7 @@ class EventReplayer {
     private boolean isCovered(Item item, Map<UUID, List<Rejection>> earlier) {
         UUID key = Ids.lowest(item.receiptId());
         String type = item.event.event().type();
-        List<Resolution> resolutions = findResolutions(earlier, key, type, isConflict(item.result()));
+        List<Resolution> resolutions = findResolutions(earlier, key, type, isConflict(item.label()));
         if (item.isRejected() && !resolutions.isEmpty()) {
             return true;
         }
@@ -287,9 +288,9 @@ class EventReplayer {
                 .forEach(event -> byContent.putIfAbsent(event.contentId(), event));
         List<Candidate.Valid> events = List.copyOf(byContent.values());
 
-        Iterator<RecordingResult> outcomes = ledger.dryRun(events).iterator();
+        Iterator<RecordingResult> results = ledgerReplay.dryRun(events).iterator();
         return events.stream()
-                .map(event -> new Item(event, withOwnRejection.contains(event.contentId()), outcomes.next()))
+                .map(event -> new Item(event, withOwnRejection.contains(event.contentId()), results.next()))
                 .toList();
     }
 
@@ -306,15 +307,15 @@ class EventReplayer {
         if (originals.stream().map(Candidate.Valid::contentId).toList().equals(ids)) {
             return events;
         }
-        List<RecordingResult> outcomes = ledger.dryRun(originals);
-        List<Candidate.Valid> result = new ArrayList<>();
+        List<RecordingResult> results = ledgerReplay.dryRun(originals);
+        List<Candidate.Valid> chosen = new ArrayList<>();
         for (int i = 0; i < events.size(); i++) {
-            RecordingResult outcome = outcomes.get(i);
-            boolean isKnown = !outcome.receipts().isEmpty()
-                    && (!outcome.hasEffect() || ids.contains(originals.get(i).contentId()));
-            result.add((isKnown ? originals : events).get(i));
+            RecordingResult result = results.get(i);
+            boolean isKnown = !result.receipts().isEmpty()
+                    && (!result.hasEffect() || ids.contains(originals.get(i).contentId()));
+            chosen.add((isKnown ? originals : events).get(i));
         }
-        return result;
+        return chosen;
     }
 
     /**
@@ -348,7 +349,7 @@ class EventReplayer {
                 .map(ConsumerContract::id)
                 .toList();
         return rejected.toRejection(
-                item.outcome().rejections().get(0),
+                item.result().rejections().get(0),
                 arrivalOf(rejected).minus(1, ChronoUnit.MICROS),
                 toInput(rejected),
                 subscribers);

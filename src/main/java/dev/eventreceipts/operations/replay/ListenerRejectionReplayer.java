@@ -40,10 +40,10 @@ class ListenerRejectionReplayer {
     private static final Logger log = LoggerFactory.getLogger(ListenerRejectionReplayer.class);
 
     private final RejectionRepository rejections;
-    private final RejectionQueries queries;
+    private final RejectionQueries rejectionQueries;
     private final Replayer replayer;
     private final AuditLog audit;
-    private final AuditItemTable audited;
+    private final AuditItemTable auditItems;
     private final Database database;
 
     private Bookmark bookmark = new Bookmark();
@@ -56,16 +56,16 @@ class ListenerRejectionReplayer {
 
     ListenerRejectionReplayer(
             RejectionRepository rejections,
-            RejectionQueries queries,
+            RejectionQueries rejectionQueries,
             Replayer replayer,
             AuditLog audit,
-            AuditItemTable audited,
+            AuditItemTable auditItems,
             Database database) {
         this.rejections = rejections;
-        this.queries = queries;
+        this.rejectionQueries = rejectionQueries;
         this.replayer = replayer;
         this.audit = audit;
-        this.audited = audited;
+        this.auditItems = auditItems;
         this.database = database;
     }
 
@@ -91,7 +91,7 @@ class ListenerRejectionReplayer {
                 .where(Conditions.equal("resolution", Resolution.OPEN))
                 .where((row, query, criteria) -> row.get("consumer").in(ids))
                 .where(Specification.not(Conditions.equal("reason", Reason.IDENTITY_CONFLICT.code())))
-                .inSlices(queries.slices())
+                .inSlices(rejectionQueries.slices())
                 .withPayloads("input");
     }
 
@@ -151,7 +151,7 @@ class ListenerRejectionReplayer {
                         rejection -> Objects.requireNonNull(rejection.consumer()),
                         Collectors.mapping(Rejection::id, Collectors.toList())))
                 .forEach((listener, ids) ->
-                        audited.add(entries.computeIfAbsent(listener, this::addAuditEntry), Replayer.paths(ids)));
+                        auditItems.add(entries.computeIfAbsent(listener, this::addAuditEntry), Replayer.paths(ids)));
         return entries;
     }
 

@@ -39,7 +39,7 @@ public class MissedEventService implements IncidentDetector {
     private final ContractRegistry contracts;
     private final ReplayJobKind steps;
     private final ReplayService replays;
-    private final GapCountTable counts;
+    private final GapCountTable gapCounts;
     private final DatabaseClock clock;
 
     /** The periods of closed gaps. They never open again, so they need no more queries. */
@@ -71,12 +71,12 @@ public class MissedEventService implements IncidentDetector {
             ContractRegistry contracts,
             ReplayJobKind steps,
             ReplayService replays,
-            GapCountTable counts,
+            GapCountTable gapCounts,
             DatabaseClock clock) {
         this.contracts = contracts;
         this.steps = steps;
         this.replays = replays;
-        this.counts = counts;
+        this.gapCounts = gapCounts;
         this.clock = clock;
     }
 
@@ -94,7 +94,7 @@ public class MissedEventService implements IncidentDetector {
 
     /** Closes a gap without a replay. Returns false if it was closed already. */
     public boolean dismiss(String consumer, String cause) {
-        return counts.store(consumer, cause, Count.NOTHING_MISSING);
+        return gapCounts.store(consumer, cause, Count.NOTHING_MISSING);
     }
 
     private List<Missed> findMissed(List<SubscriptionGap> gaps) {
@@ -111,7 +111,7 @@ public class MissedEventService implements IncidentDetector {
 
     /** Returns the gap's stored count, or counts its events if there is none or a replay has finished since. */
     private Optional<Count> findCount(SubscriptionGap gap) {
-        Optional<Count> stored = counts.find(gap.consumer(), causeOf(gap));
+        Optional<Count> stored = gapCounts.find(gap.consumer(), causeOf(gap));
         if (stored.isPresent() && !stored.get().isOpen()) {
             closed.add(periodOf(gap));
             return stored;
@@ -126,8 +126,8 @@ public class MissedEventService implements IncidentDetector {
             // The count may still grow, so it is not stored yet.
             return Optional.of(count(gap, finished)).filter(count -> count.total() > 0);
         }
-        counts.store(gap.consumer(), causeOf(gap), count(gap, finished));
-        return counts.find(gap.consumer(), causeOf(gap));
+        gapCounts.store(gap.consumer(), causeOf(gap), count(gap, finished));
+        return gapCounts.find(gap.consumer(), causeOf(gap));
     }
 
     private Count count(SubscriptionGap gap, List<ReplayJob> finished) {

@@ -49,7 +49,7 @@ public class RejectionResolver {
 
     private final OpenRejectionTable openRejections;
     private final RejectionRepository rejections;
-    private final LedgerQueries ledger;
+    private final LedgerQueries ledgerQueries;
     private final DryRunService dryRuns;
     private final Database database;
     private final ProducerRegistry producers;
@@ -60,14 +60,14 @@ public class RejectionResolver {
     RejectionResolver(
             OpenRejectionTable openRejections,
             RejectionRepository rejections,
-            LedgerQueries ledger,
+            LedgerQueries ledgerQueries,
             DryRunService dryRuns,
             Database database,
             ProducerRegistry producers,
             DatabaseClock clock) {
         this.openRejections = openRejections;
         this.rejections = rejections;
-        this.ledger = ledger;
+        this.ledgerQueries = ledgerQueries;
         this.dryRuns = dryRuns;
         this.database = database;
         this.producers = producers;
@@ -110,7 +110,7 @@ public class RejectionResolver {
      * and reading them all would push the index that deliveries need out of the database's cache.
      */
     private List<UUID> findWithLaterReceipt(List<UUID> rejectionIds) {
-        Map<UUID, List<Recording>> byEvent = ledger.findRecordings(rejectionIds).stream()
+        Map<UUID, List<Recording>> byEvent = ledgerQueries.findRecordings(rejectionIds).stream()
                 .collect(Collectors.groupingBy(recording -> Ids.lowest(recording.receipt())));
         List<UUID> withReceipt = rejectionIds.stream()
                 .filter(id -> byEvent.containsKey(Ids.lowest(id)))

@@ -53,28 +53,28 @@ class ReplayJobKind implements JobKind<Selection> {
     private static final Duration CONTRACT_DELAY = Duration.ofSeconds(10);
 
     private final RejectionRepository rejections;
-    private final StoredEventReader events;
+    private final StoredEventReader eventReader;
     private final Replayer replayer;
     private final EventReplayer eventReplayer;
     private final ContractRegistry contracts;
     private final DatabaseClock clock;
-    private final AuditItemTable audited;
+    private final AuditItemTable auditItems;
 
     ReplayJobKind(
             RejectionRepository rejections,
-            StoredEventReader events,
+            StoredEventReader eventReader,
             Replayer replayer,
             EventReplayer eventReplayer,
             ContractRegistry contracts,
             DatabaseClock clock,
-            AuditItemTable audited) {
+            AuditItemTable auditItems) {
         this.rejections = rejections;
-        this.events = events;
+        this.eventReader = eventReader;
         this.replayer = replayer;
         this.eventReplayer = eventReplayer;
         this.contracts = contracts;
         this.clock = clock;
-        this.audited = audited;
+        this.auditItems = auditItems;
     }
 
     @Override
@@ -101,7 +101,7 @@ class ReplayJobKind implements JobKind<Selection> {
                 rejections.search().where(selection.openRejections()).between(null, job.createdAt());
         Page<Rejection> page = search.oldestFirst().withPayloads("input").read(paging);
         return Step.fromPage(page, Rejection::id, inputs -> {
-            audited.add(
+            auditItems.add(
                     job.id(), Replayer.paths(inputs.stream().map(Rejection::id).toList()));
             return summaries(replayer.replay(inputs));
         });
@@ -113,10 +113,10 @@ class ReplayJobKind implements JobKind<Selection> {
         if (consumer == null) {
             return waitForContract(job, filter, paging);
         }
-        MergedPage page = events.readAndLock(filter, consumer, paging);
+        MergedPage page = eventReader.readAndLock(filter, consumer, paging);
         return new Step(page.ids(), page.next(), () -> {
             List<Item> replayed = eventReplayer.replay(page, consumer, snapshot);
-            audited.add(
+            auditItems.add(
                     job.id(),
                     replayed.stream()
                             .map(item -> "/receipts/" + item.receiptId())
@@ -124,7 +124,7 @@ class ReplayJobKind implements JobKind<Selection> {
             Set<UUID> counted = new HashSet<>();
             return replayed.stream()
                     .filter(item -> counted.add(item.countingKey()))
-                    .map(Item::result)
+                    .map(Item::label)
                     .toList();
         });
     }
@@ -155,7 +155,7 @@ class ReplayJobKind implements JobKind<Selection> {
         Instant oldest = null;
         String cursor = null;
         do {
-            MergedPage page = events.read(filter, consumer, new Paging(Paging.MAX_LIMIT, cursor));
+            MergedPage page = eventReader.read(filter, consumer, new Paging(Paging.MAX_LIMIT, cursor));
             List<Item> items = eventReplayer.findUnprocessed(page, consumer, snapshot).stream()
                     .filter(isCounted)
                     .toList();
@@ -165,7 +165,7 @@ class ReplayJobKind implements JobKind<Selection> {
                     oldest = item.event().arrivedAt();
                 }
                 if (counted.add(item.countingKey())) {
-                    results.merge(item.result(), 1L, Long::sum);
+                    results.merge(item.label(), 1L, Long::sum);
                 }
             }
             cursor = page.next();

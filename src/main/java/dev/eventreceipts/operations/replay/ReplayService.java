@@ -37,8 +37,8 @@ public class ReplayService {
 
     private final JobService jobs;
     private final ReplayJobKind steps;
-    private final RejectionQueries rejections;
-    private final StoredEventReader events;
+    private final RejectionQueries rejectionQueries;
+    private final StoredEventReader eventReader;
     private final ContractRegistry contracts;
     private final AuditLog audit;
     private final TransactionTemplate transactions;
@@ -47,16 +47,16 @@ public class ReplayService {
     ReplayService(
             JobService jobs,
             ReplayJobKind steps,
-            RejectionQueries rejections,
-            StoredEventReader events,
+            RejectionQueries rejectionQueries,
+            StoredEventReader eventReader,
             ContractRegistry contracts,
             AuditLog audit,
             TransactionTemplate transactions,
             DatabaseClock clock) {
         this.jobs = jobs;
         this.steps = steps;
-        this.rejections = rejections;
-        this.events = events;
+        this.rejectionQueries = rejectionQueries;
+        this.eventReader = eventReader;
         this.contracts = contracts;
         this.audit = audit;
         this.transactions = transactions;
@@ -68,7 +68,7 @@ public class ReplayService {
      */
     @EventListener
     void logHowToReplay(SubscriptionChanged change) {
-        if (change.endsGap() || events.isEmpty()) { // MissedEventService reports a gap with its period.
+        if (change.endsGap() || eventReader.isEmpty()) { // MissedEventService reports a gap with its period.
             return;
         }
         String warning = steps.warningFor(change.consumer());
@@ -97,7 +97,7 @@ public class ReplayService {
                     StringUtils.hasLength(consumer)
                             && contracts.history(consumer).revisions().isEmpty(),
                     "There is no consumer with this id.");
-            return ReplayPreview.ofRejections(rejections.count(selection.openRejections()));
+            return ReplayPreview.ofRejections(rejectionQueries.count(selection.openRejections()));
         }
         ProblemType.INVALID_PARAMETER.throwIf(
                 filter.isReversed(), "The period ends before it begins. Swap the two times.");

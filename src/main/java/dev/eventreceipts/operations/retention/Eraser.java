@@ -101,40 +101,40 @@ class Eraser {
         }
     }
 
-    private final LedgerQueries ledger;
-    private final LedgerErasure tables;
-    private final LedgerRetention data;
+    private final LedgerQueries ledgerQueries;
+    private final LedgerErasure ledgerErasure;
+    private final LedgerRetention ledgerRetention;
     private final RejectionRepository rejections;
     private final RejectionRetention rejectionRetention;
-    private final MessageRetention messages;
-    private final AuditRetention audit;
-    private final JobRetention jobs;
+    private final MessageRetention messageRetention;
+    private final AuditRetention auditRetention;
+    private final JobRetention jobRetention;
     private final CloudEventReader reader;
     private final ProducerRegistry producers;
     private final DatabaseClock clock;
     private final EntityManager entities;
 
     Eraser(
-            LedgerQueries ledger,
-            LedgerErasure tables,
-            LedgerRetention data,
+            LedgerQueries ledgerQueries,
+            LedgerErasure ledgerErasure,
+            LedgerRetention ledgerRetention,
             RejectionRepository rejections,
             RejectionRetention rejectionRetention,
-            MessageRetention messages,
-            AuditRetention audit,
-            JobRetention jobs,
+            MessageRetention messageRetention,
+            AuditRetention auditRetention,
+            JobRetention jobRetention,
             CloudEventReader reader,
             ProducerRegistry producers,
             DatabaseClock clock,
             EntityManager entities) {
-        this.ledger = ledger;
-        this.tables = tables;
-        this.data = data;
+        this.ledgerQueries = ledgerQueries;
+        this.ledgerErasure = ledgerErasure;
+        this.ledgerRetention = ledgerRetention;
         this.rejections = rejections;
         this.rejectionRetention = rejectionRetention;
-        this.messages = messages;
-        this.audit = audit;
-        this.jobs = jobs;
+        this.messageRetention = messageRetention;
+        this.auditRetention = auditRetention;
+        this.jobRetention = jobRetention;
         this.reader = reader;
         this.producers = producers;
         this.clock = clock;
@@ -157,9 +157,11 @@ class Eraser {
                 case EVENTS -> searchEvents(key, found);
                 case REJECTIONS -> searchRejections(key, found);
                 case RESPONSES ->
-                    criterion.text() != null && criterion.coversAllSources() ? searchTexts(messages, key, found) : null;
-                case AUDIT_LOG -> criterion.coversAllSources() ? searchTexts(audit, key, found) : null;
-                case JOBS -> criterion.coversAllSources() ? searchTexts(jobs, key, found) : null;
+                    criterion.text() != null && criterion.coversAllSources()
+                            ? searchTexts(messageRetention, key, found)
+                            : null;
+                case AUDIT_LOG -> criterion.coversAllSources() ? searchTexts(auditRetention, key, found) : null;
+                case JOBS -> criterion.coversAllSources() ? searchTexts(jobRetention, key, found) : null;
             };
         } while (key != null && found.size() < enough && !deadline.hasPassed());
         return key;
@@ -174,7 +176,7 @@ class Eraser {
     boolean searchUndelivered(Table table, Findings found) {
         List<UUID> ids =
                 switch (table) {
-                    case EVENTS -> messages.findUnfinished(CappedCount.LIMIT);
+                    case EVENTS -> messageRetention.findUnfinished(CappedCount.LIMIT);
                     case REJECTIONS -> rejectionRetention.findOpenIds(CappedCount.LIMIT);
                     default -> List.of();
                 };
@@ -193,7 +195,7 @@ class Eraser {
     Counts count(Findings found) {
         return new Counts(
                 found.events.size(),
-                messages.countUnfinished(
+                messageRetention.countUnfinished(
                         found.receipts.stream().map(OldReceipt::id).toList()),
                 found.rejections.size(),
                 found.rejections.values().stream()
@@ -211,10 +213,10 @@ class Eraser {
         found.rejected.stream()
                 .filter(identity -> !withOtherContent.contains(Ids.lowest(identity)))
                 .forEach(found.tombstones::add);
-        List<UUID> receipts = data.eraseData(List.copyOf(found.receipts));
-        int undelivered = messages.dismissUnfinished(receipts);
-        messages.removeAttempts(receipts);
-        tables.addTombstones(found.tombstones, clock.instant());
+        List<UUID> receipts = ledgerRetention.eraseData(List.copyOf(found.receipts));
+        int undelivered = messageRetention.dismissUnfinished(receipts);
+        messageRetention.removeAttempts(receipts);
+        ledgerErasure.addTombstones(found.tombstones, clock.instant());
         found.redactions.forEach(Runnable::run);
         return new Counts(found.events.size(), undelivered, found.rejections.size(), open, found.redactions.size());
     }
@@ -226,8 +228,8 @@ class Eraser {
             return null;
         }
         List<StoredEvent> rows = criterion.subject() != null
-                ? tables.findEventsOfSubjectBefore(criterion.subject(), before, LARGE_ROWS)
-                : tables.findEventsBefore(before, LARGE_ROWS);
+                ? ledgerErasure.findEventsOfSubjectBefore(criterion.subject(), before, LARGE_ROWS)
+                : ledgerErasure.findEventsBefore(before, LARGE_ROWS);
         List<StoredEvent> matching = rows.stream().filter(criterion::matches).toList();
         matching.forEach(event -> add(event, found));
         addEventsAbout(matching.stream().map(StoredEvent::contentId).toList(), found);
@@ -242,10 +244,11 @@ class Eraser {
      * @return the {@link Ids#lowest(UUID) lowest} ids of those events that have a row that does not match
      */
     private Set<UUID> addEventsAbout(Collection<UUID> ids, Findings found) {
-        List<OldReceipt> receipts = ids.isEmpty() ? List.of() : data.findByIds(ledger.findReceiptIds(ids));
+        List<OldReceipt> receipts =
+                ids.isEmpty() ? List.of() : ledgerRetention.findByIds(ledgerQueries.findReceiptIds(ids));
         for (OldReceipt receipt : receipts) {
             if (!found.events.containsKey(receipt.eventKey())) {
-                tables.findEvent(receipt.eventKey()).stream()
+                ledgerErasure.findEvent(receipt.eventKey()).stream()
                         .filter(found.criterion::matches)
                         .forEach(event -> add(event, found));
             }

@@ -46,11 +46,11 @@ class Retention {
     }
 
     private final Database database;
-    private final LedgerRetention ledger;
-    private final RejectionRetention rejections;
-    private final MessageRetention messages;
-    private final JobRetention jobs;
-    private final AuditRetention audit;
+    private final LedgerRetention ledgerRetention;
+    private final RejectionRetention rejectionRetention;
+    private final MessageRetention messageRetention;
+    private final JobRetention jobRetention;
+    private final AuditRetention auditRetention;
     private final Traffic traffic;
 
     /** Where the search for expired receipts continues; {@link Instant#EPOCH} if no search is in progress. */
@@ -58,18 +58,18 @@ class Retention {
 
     Retention(
             Database database,
-            LedgerRetention ledger,
-            RejectionRetention rejections,
-            MessageRetention messages,
-            JobRetention jobs,
-            AuditRetention audit,
+            LedgerRetention ledgerRetention,
+            RejectionRetention rejectionRetention,
+            MessageRetention messageRetention,
+            JobRetention jobRetention,
+            AuditRetention auditRetention,
             Traffic traffic) {
         this.database = database;
-        this.ledger = ledger;
-        this.rejections = rejections;
-        this.messages = messages;
-        this.jobs = jobs;
-        this.audit = audit;
+        this.ledgerRetention = ledgerRetention;
+        this.rejectionRetention = rejectionRetention;
+        this.messageRetention = messageRetention;
+        this.jobRetention = jobRetention;
+        this.auditRetention = auditRetention;
         this.traffic = traffic;
     }
 
@@ -83,28 +83,28 @@ class Retention {
         Instant dataCutoff = cutoff(now, limits.data());
         Instant auditCutoff = cutoff(now, limits.audit());
         return database.inWriteTransaction(() -> {
-            Optional<Position> progress = ledger.lockProgress();
-            if (progress.isEmpty() || jobs.isAnyRunning()) {
+            Optional<Position> progress = ledgerRetention.lockProgress();
+            if (progress.isEmpty() || jobRetention.isAnyRunning()) {
                 return Result.BLOCKED;
             }
             if (progress.get().time().isAfter(now)) { // The database's clock has been set back.
-                ledger.saveProgress(new Position(dataCutoff));
+                ledgerRetention.saveProgress(new Position(dataCutoff));
                 return Result.BEHIND;
             }
             boolean isAnyBatchFull = IntStream.of(
                             removeExpiredData(progress.get(), dataCutoff),
                             removeReleasedData(),
                             removeReceipts(cutoff(now, limits.receipts())),
-                            ledger.removeTombstones(cutoff(now, limits.receipts()), BATCH_SIZE),
-                            rejections.removeClosed(dataCutoff, BATCH_SIZE),
-                            rejections.removeUnhandled(now.minus(limits.maxAgeOfUnhandled()), BATCH_SIZE),
-                            jobs.removeEnded(auditCutoff, BATCH_SIZE),
-                            audit.removeEntries(auditCutoff, BATCH_SIZE))
+                            ledgerRetention.removeTombstones(cutoff(now, limits.receipts()), BATCH_SIZE),
+                            rejectionRetention.removeClosed(dataCutoff, BATCH_SIZE),
+                            rejectionRetention.removeUnhandled(now.minus(limits.maxAgeOfUnhandled()), BATCH_SIZE),
+                            jobRetention.removeEnded(auditCutoff, BATCH_SIZE),
+                            auditRetention.removeEntries(auditCutoff, BATCH_SIZE))
                     .anyMatch(removed -> removed == BATCH_SIZE);
             if (isAnyBatchFull || searchFrom.isAfter(Instant.EPOCH)) {
                 return Result.BEHIND;
             }
-            ledger.saveCaughtUpAt(now);
+            ledgerRetention.saveCaughtUpAt(now);
             return Result.CAUGHT_UP;
         });
     }
@@ -114,10 +114,10 @@ class Retention {
      * visited once, oldest first.
      */
     private int removeExpiredData(Position progress, Instant cutoff) {
-        List<OldReceipt> batch = ledger.findBetween(progress, cutoff, BATCH_SIZE);
+        List<OldReceipt> batch = ledgerRetention.findBetween(progress, cutoff, BATCH_SIZE);
         if (!batch.isEmpty()) {
             OldReceipt last = batch.get(batch.size() - 1);
-            ledger.saveProgress(new Position(last.recordedAt(), last.id()));
+            ledgerRetention.saveProgress(new Position(last.recordedAt(), last.id()));
             removeDataUnlessHeld(batch);
         }
         return batch.size();
@@ -125,7 +125,7 @@ class Retention {
 
     /** Removes the expired data that was retained for an unfinished message, once that message has finished. */
     private int removeReleasedData() {
-        List<OldReceipt> batch = ledger.findByIds(messages.releaseFinished(BATCH_SIZE));
+        List<OldReceipt> batch = ledgerRetention.findByIds(messageRetention.releaseFinished(BATCH_SIZE));
         removeDataUnlessHeld(batch);
         return batch.size();
     }
@@ -137,15 +137,15 @@ class Retention {
      * finishes. A correction with the same source and id is another row, which expires on its own.
      */
     private void removeDataUnlessHeld(List<OldReceipt> batch) {
-        List<UUID> ofAllConsumers = ledger.findReceiptsOfSameRows(batch);
-        messages.holdDataIfUnfinished(ofAllConsumers);
-        Set<UUID> heldEvents = ledger.findByIds(messages.findHolding(ofAllConsumers)).stream()
+        List<UUID> ofAllConsumers = ledgerRetention.findReceiptsOfSameRows(batch);
+        messageRetention.holdDataIfUnfinished(ofAllConsumers);
+        Set<UUID> heldEvents = ledgerRetention.findByIds(messageRetention.findHolding(ofAllConsumers)).stream()
                 .map(OldReceipt::eventKey)
                 .collect(Collectors.toSet());
         List<OldReceipt> expired = batch.stream()
                 .filter(receipt -> !heldEvents.contains(receipt.eventKey()))
                 .toList();
-        messages.expireAnswers(ledger.expireData(expired));
+        messageRetention.expireAnswers(ledgerRetention.expireData(expired));
     }
 
     /**
@@ -153,10 +153,10 @@ class Retention {
      * receipt, because a receipt that had to stay for a recent duplicate or an unfinished message can expire later.
      */
     private int removeReceipts(Instant cutoff) {
-        Instant searchTo = ledger.findTimeAfter(searchFrom, MAX_RECEIPTS_TO_SEARCH, cutoff);
-        List<OldReceipt> batch = ledger.lockExpired(searchFrom, searchTo, cutoff, BATCH_SIZE);
-        ledger.remove(batch);
-        messages.remove(batch.stream().map(OldReceipt::id).toList());
+        Instant searchTo = ledgerRetention.findTimeAfter(searchFrom, MAX_RECEIPTS_TO_SEARCH, cutoff);
+        List<OldReceipt> batch = ledgerRetention.lockExpired(searchFrom, searchTo, cutoff, BATCH_SIZE);
+        ledgerRetention.remove(batch);
+        messageRetention.remove(batch.stream().map(OldReceipt::id).toList());
         if (batch.size() < BATCH_SIZE) {
             searchFrom = searchTo.equals(cutoff) ? Instant.EPOCH : searchTo;
             traffic.removeUnusedKinds(cutoff);

@@ -16,13 +16,13 @@ import org.springframework.stereotype.Component;
 @Component
 class RetentionMetrics {
 
-    private final LedgerRetention ledger;
+    private final LedgerRetention ledgerRetention;
     private final DatabaseClock clock;
 
     private volatile double lagSeconds = Double.NaN;
 
-    RetentionMetrics(LedgerRetention ledger, DatabaseClock clock, MeterRegistry registry) {
-        this.ledger = ledger;
+    RetentionMetrics(LedgerRetention ledgerRetention, DatabaseClock clock, MeterRegistry registry) {
+        this.ledgerRetention = ledgerRetention;
         this.clock = clock;
         TimeGauge.builder("event_receipts.retention.lag", () -> lagSeconds, TimeUnit.SECONDS)
                 .description("How long ago retention last had nothing left to remove")
@@ -31,7 +31,7 @@ class RetentionMetrics {
 
     @Scheduled(fixedDelay = 15, timeUnit = TimeUnit.SECONDS)
     void refreshGauge() {
-        Duration lag = Duration.between(ledger.findCaughtUpAt(), clock.instant());
+        Duration lag = Duration.between(ledgerRetention.findCaughtUpAt(), clock.instant());
         lagSeconds = Math.max(0, lag.toSeconds());
     }
 }

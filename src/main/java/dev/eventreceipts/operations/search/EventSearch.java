@@ -24,12 +24,12 @@ public class EventSearch {
     private static final Comparator<Position> NEWEST_FIRST = Position.order(Direction.DESC);
     private static final Page<EventRow> NONE = new Page<>(List.of(), null);
 
-    private final ReceiptSearch receipts;
-    private final RejectionSearch rejections;
+    private final ReceiptSearch receiptSearch;
+    private final RejectionSearch rejectionSearch;
 
-    EventSearch(ReceiptSearch receipts, RejectionSearch rejections) {
-        this.receipts = receipts;
-        this.rejections = rejections;
+    EventSearch(ReceiptSearch receiptSearch, RejectionSearch rejectionSearch) {
+        this.receiptSearch = receiptSearch;
+        this.rejectionSearch = rejectionSearch;
     }
 
     /** The filters that only rejections can match. See {@link RejectionFilter}. */
@@ -47,7 +47,8 @@ public class EventSearch {
         boolean wantsReceipts = details.isEmpty() && (outcome == null || !outcome.isOfRejections());
         boolean wantsRejections =
                 (outcome == null || !outcome.rejections().isEmpty()) && !Boolean.TRUE.equals(filter.filtered());
-        Page<EventRow> accepted = wantsReceipts ? receipts.find(filter, paging).map(EventRow::of) : NONE;
+        Page<EventRow> accepted =
+                wantsReceipts ? receiptSearch.find(filter, paging).map(EventRow::of) : NONE;
         if (!wantsRejections) {
             return accepted;
         }
@@ -85,7 +86,7 @@ public class EventSearch {
         // A resolved rejection is listed only on request, because its receipt says what became of the event.
         boolean wantsResolved = outcome != null || !details.isEmpty();
         Specification<Rejection> isResolved = Conditions.equal("resolution", Resolution.RESOLVED);
-        return rejections
+        return rejectionSearch
                 .searchInSlices(
                         filter.toRejectionFilter(details),
                         outcome,

@@ -44,12 +44,12 @@ public class EventTypeService {
 
     private final Traffic traffic;
     private final ContractRegistry contracts;
-    private final RejectionQueries rejections;
+    private final RejectionQueries rejectionQueries;
 
-    EventTypeService(Traffic traffic, ContractRegistry contracts, RejectionQueries rejections) {
+    EventTypeService(Traffic traffic, ContractRegistry contracts, RejectionQueries rejectionQueries) {
         this.traffic = traffic;
         this.contracts = contracts;
-        this.rejections = rejections;
+        this.rejectionQueries = rejectionQueries;
     }
 
     /**
@@ -95,7 +95,7 @@ public class EventTypeService {
      *     subscribes to them
      */
     public List<EventType> find(@Nullable String type) {
-        Map<String, List<SourceCount>> rejected = rejections.countBySource(MAX_REJECTIONS).stream()
+        Map<String, List<SourceCount>> rejected = rejectionQueries.countBySource(MAX_REJECTIONS).stream()
                 .filter(group -> TextFilter.parse(type).matches(group.type()))
                 .collect(groupingBy(SourceCount::type));
         Map<String, List<Row>> types = rowsByType(null, type);

@@ -22,11 +22,11 @@ import org.springframework.stereotype.Service;
 public class RejectionSearch {
 
     private final RejectionRepository rejections;
-    private final RejectionQueries queries;
+    private final RejectionQueries rejectionQueries;
 
-    RejectionSearch(RejectionRepository rejections, RejectionQueries queries) {
+    RejectionSearch(RejectionRepository rejections, RejectionQueries rejectionQueries) {
         this.rejections = rejections;
-        this.queries = queries;
+        this.rejectionQueries = rejectionQueries;
     }
 
     /** The two attributes that determine a rejection's position in the listing. */
@@ -55,7 +55,7 @@ public class RejectionSearch {
         if (filter.isAboutFewEvents()) {
             return search;
         }
-        Slice.Finder byTime = term == null ? queries.slices() : queries.slices(SearchTerm.SLICE);
+        Slice.Finder byTime = term == null ? rejectionQueries.slices() : rejectionQueries.slices(SearchTerm.SLICE);
         if (outcome == null && filter.hasOnlyTimes()) {
             return search.inSlices(byTime);
         }

@@ -44,7 +44,7 @@ final class ConstraintChecker {
         this.type = type;
         try {
             validator.getConstraintsForClass(type).getConstrainedProperties().forEach(this::tryConstraints);
-            this.constructor = findConstrainedConstructor();
+            this.constructor = constrainedConstructor();
         } catch (IllegalStateException e) { // Spring MVC has a Validator bean even without an implementation.
             throw new IllegalArgumentException(noValidator, e);
         } catch (ValidationException e) {
@@ -68,7 +68,7 @@ final class ConstraintChecker {
         }
     }
 
-    private @Nullable Constructor<?> findConstrainedConstructor() {
+    private @Nullable Constructor<?> constrainedConstructor() {
         Constructor<?> primary = BeanUtils.findPrimaryConstructor(type);
         boolean isCheckable = primary != null
                 && validator.getConstraintsForClass(type).getConstraintsForConstructor(primary.getParameterTypes())

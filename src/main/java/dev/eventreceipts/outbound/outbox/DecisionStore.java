@@ -30,19 +30,19 @@ public class DecisionStore {
     private final Database database;
     private final JdbcClient jdbc;
     private final MessageUpdater updates;
-    private final MessageRepository stored;
+    private final MessageRepository messages;
     private final ContractRegistry contracts;
 
     DecisionStore(
             Database database,
             JdbcTemplate jdbc,
             MessageUpdater updates,
-            MessageRepository stored,
+            MessageRepository messages,
             ContractRegistry contracts) {
         this.database = database;
         this.jdbc = JdbcClient.create(jdbc);
         this.updates = updates;
-        this.stored = stored;
+        this.messages = messages;
         this.contracts = contracts;
     }
 
@@ -53,14 +53,14 @@ public class DecisionStore {
      * @param states in which the operator has seen the messages
      * @param seenAt a message that has changed since then is left out
      */
-    public List<UUID> lock(List<UUID> messages, Decision decision, List<MessageState> states, Instant seenAt) {
+    public List<UUID> lock(List<UUID> ids, Decision decision, List<MessageState> states, Instant seenAt) {
         List<String> consumersWithTarget = contracts.freshIfAvailable().consumersWithTarget();
         List<UUID> idsOrNulls = jdbc.sql(LOCK)
                 .param("states", SqlValues.array(String.class, MessageState.namesOf(states)))
                 .param("seenAt", SqlValues.timestamp(seenAt))
                 .param("newState", decision.state().toString())
                 .param("consumersWithTarget", SqlValues.array(String.class, consumersWithTarget))
-                .param("ids", SqlValues.ids(messages))
+                .param("ids", SqlValues.ids(ids))
                 .query((row, number) -> row.getObject(1, UUID.class))
                 .list();
         return idsOrNulls.stream().filter(Objects::nonNull).toList();
@@ -77,16 +77,16 @@ public class DecisionStore {
         return ids;
     }
 
-    private List<UUID> findWithData(List<UUID> messages) {
-        return stored.findByIdIn(messages).stream()
+    private List<UUID> findWithData(List<UUID> ids) {
+        return messages.findByIdIn(ids).stream()
                 .filter(message -> !message.receipt().lacksData())
                 .map(OutboxMessage::id)
                 .toList();
     }
 
-    public List<String> findConsumers(List<UUID> messages) {
+    public List<String> findConsumers(List<UUID> ids) {
         return jdbc.sql("select distinct consumer from event_receipts_outbox where receipt = any(?)")
-                .param(SqlValues.ids(messages))
+                .param(SqlValues.ids(ids))
                 .query((row, number) -> row.getString(1))
                 .list();
     }

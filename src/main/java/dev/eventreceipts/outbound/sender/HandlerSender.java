@@ -78,7 +78,7 @@ final class HandlerSender implements Sender {
             Handler handler,
             ContractRegistry contracts,
             HandlerTransactionFactory transactions,
-            OutboxStore store,
+            OutboxStore outboxStore,
             @Nullable EventInterceptor interceptor) {
         Handler.Limits limits = handler.limits();
         this.batchSize = limits == null ? 1 : Objects.requireNonNullElse(limits.batchSize(), 1);
@@ -100,7 +100,7 @@ final class HandlerSender implements Sender {
             log.info("{} runs without a transaction (NOT_SUPPORTED), so it handles each event at least once", target);
         } else {
             this.mode = HandlerMode.EXACTLY_ONCE;
-            this.executions = () -> transactions.newTransaction(definition, store, target.timeout());
+            this.executions = () -> transactions.newTransaction(definition, outboxStore, target.timeout());
         }
         this.failures = new HandlerFailureClassifier(target, handler, mode);
     }

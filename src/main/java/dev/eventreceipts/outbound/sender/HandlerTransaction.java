@@ -24,7 +24,7 @@ final class HandlerTransaction extends HandlerExecution implements TransactionSy
 
     private final TransactionTemplate template;
     private final DataSource database;
-    private final OutboxStore store;
+    private final OutboxStore outboxStore;
     private final Duration timeout;
 
     /** Null before the transaction has begun, and after it has ended. */
@@ -37,12 +37,12 @@ final class HandlerTransaction extends HandlerExecution implements TransactionSy
             ThreadSettings settings,
             TransactionTemplate template,
             DataSource database,
-            OutboxStore store,
+            OutboxStore outboxStore,
             Duration timeout) {
         super(settings);
         this.template = template;
         this.database = database;
-        this.store = store;
+        this.outboxStore = outboxStore;
         this.timeout = timeout;
     }
 
@@ -60,7 +60,7 @@ final class HandlerTransaction extends HandlerExecution implements TransactionSy
         template.executeWithoutResult(transaction -> {
             rememberConnection();
             try {
-                store.limitIdleTime(timeout);
+                outboxStore.limitIdleTime(timeout);
                 // 2. Call the handler.
                 callHandler(call);
             } finally {
@@ -69,7 +69,7 @@ final class HandlerTransaction extends HandlerExecution implements TransactionSy
             requireNotAborted("The handler has returned after its timeout");
             transaction.flush();
             // 3. Confirm the messages, provided that this instance still has their lease.
-            store.confirm(batch, HandlerMode.EXACTLY_ONCE.success(), startedAt);
+            outboxStore.confirm(batch, HandlerMode.EXACTLY_ONCE.success(), startedAt);
         }); // 4. Commit. Any exception above rolls back instead.
     }
 

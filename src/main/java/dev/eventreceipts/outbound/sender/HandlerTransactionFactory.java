@@ -239,8 +239,9 @@ final class HandlerTransactionFactory {
                         application.getAutowireCapableBeanFactory(), TransactionManager.class, qualifier));
     }
 
-    HandlerExecution newTransaction(TransactionDefinition definition, OutboxStore store, Duration timeout) {
-        return new HandlerTransaction(threads, new TransactionTemplate(manager, definition), database, store, timeout);
+    HandlerExecution newTransaction(TransactionDefinition definition, OutboxStore outboxStore, Duration timeout) {
+        return new HandlerTransaction(
+                threads, new TransactionTemplate(manager, definition), database, outboxStore, timeout);
     }
 
     HandlerExecution newNonTransactionalExecution() {

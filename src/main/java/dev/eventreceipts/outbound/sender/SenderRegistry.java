@@ -67,7 +67,7 @@ class SenderRegistry implements Sender.Source, AutoCloseable {
             Host host,
             DataSource dataSource,
             Database database,
-            OutboxStore store,
+            OutboxStore outboxStore,
             JsonMapper json,
             Clock clock) {
         Map<String, Forwarder> forwarders = new HashMap<>();
@@ -99,7 +99,8 @@ class SenderRegistry implements Sender.Source, AutoCloseable {
             List<TargetSettings> limitedByPool = new ArrayList<>();
             for (TargetSettings target : handlers) {
                 Handler handler = Objects.requireNonNull(byName.get(target.handler()));
-                HandlerSender sender = new HandlerSender(target, handler, contracts, transactions, store, interceptor);
+                HandlerSender sender =
+                        new HandlerSender(target, handler, contracts, transactions, outboxStore, interceptor);
                 byTarget.put(target, sender);
                 if (sender.usesPoolShare()) {
                     limitedByPool.add(target);

@@ -18,13 +18,13 @@ import org.springframework.stereotype.Component;
 class AttemptMetrics {
 
     private final DatabaseClock clock;
-    private final TrafficCounter traffic;
+    private final TrafficCounter trafficCounter;
     private final MeterProvider<Timer> attempts;
     private final MeterProvider<Timer> latency;
 
-    AttemptMetrics(DatabaseClock clock, TrafficCounter traffic, MeterRegistry registry) {
+    AttemptMetrics(DatabaseClock clock, TrafficCounter trafficCounter, MeterRegistry registry) {
         this.clock = clock;
-        this.traffic = traffic;
+        this.trafficCounter = trafficCounter;
         this.attempts = Timer.builder("event_receipts.outbox.attempts")
                 .description("Attempts to send a message to a listener, a URL or a topic")
                 .serviceLevelObjectives(millis(10, 50, 250, 1_000, 3_000, 10_000, 30_000))
@@ -47,14 +47,14 @@ class AttemptMetrics {
         attempts.withTags("consumer", message.consumer(), "outcome", outcome)
                 .record(Objects.requireNonNull(ended.duration()));
         if (!ended.result().isConfirmed()) {
-            traffic.add(isPostponed ? Measure.POSTPONED_ATTEMPT : Measure.FAILED_ATTEMPT, message.consumer(), 1);
+            trafficCounter.add(isPostponed ? Measure.POSTPONED_ATTEMPT : Measure.FAILED_ATTEMPT, message.consumer(), 1);
         } else if (!message.isResent()) {
             // The latency can be negative, because the instance that recorded the event may have a clock that is
             // slightly ahead. It then counts as zero.
             Duration time = Duration.between(message.receipt().event().arrivedAt(), clock.instant());
             latency.withTag("consumer", message.consumer()).record(time.isNegative() ? Duration.ZERO : time);
-            traffic.add(Measure.DELIVERED, message.consumer(), 1);
-            traffic.add(Measure.DELAY, message.consumer(), Math.max(0, time.toMillis()));
+            trafficCounter.add(Measure.DELIVERED, message.consumer(), 1);
+            trafficCounter.add(Measure.DELAY, message.consumer(), Math.max(0, time.toMillis()));
         }
     }
 }

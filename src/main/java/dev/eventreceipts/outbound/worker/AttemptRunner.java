@@ -30,28 +30,28 @@ final class AttemptRunner {
 
     private final Target target;
     private final Sender sender;
-    private final LeasedMessages messages;
+    private final LeasedMessages leasedMessages;
     private final LeasePlanner planner;
     private final ApplicationEventPublisher publisher;
     private final ObservationRegistry observations;
-    private final AttemptMetrics timers;
+    private final AttemptMetrics metrics;
     private final AttemptLog log;
 
     AttemptRunner(
             Target target,
             Sender sender,
-            LeasedMessages messages,
+            LeasedMessages leasedMessages,
             LeasePlanner planner,
             ApplicationEventPublisher publisher,
             ObservationRegistry observations,
-            AttemptMetrics timers) {
+            AttemptMetrics metrics) {
         this.target = target;
         this.sender = sender;
-        this.messages = messages;
+        this.leasedMessages = leasedMessages;
         this.planner = planner;
         this.publisher = publisher;
         this.observations = observations;
-        this.timers = timers;
+        this.metrics = metrics;
         this.log = new AttemptLog(target);
     }
 
@@ -112,15 +112,15 @@ final class AttemptRunner {
     /** @param attempts one for each message. They all have the same result and the same duration */
     private void batchEnded(MessageBatch batch, List<Attempt> attempts) {
         List<OutboxMessage> sent = batch.messages();
-        sent.forEach(messages::unload);
+        sent.forEach(leasedMessages::unload);
         Attempt first = attempts.get(0);
         adaptBatchLimit(Objects.requireNonNull(first.duration()));
         if (batch.isRolledBackBy(first.result())) {
-            messages.addRolledBack(sent);
+            leasedMessages.addRolledBack(sent);
         } else {
             reportToPlanner(attempts);
             handOver(attempts);
-            attempts.forEach(timers::record);
+            attempts.forEach(metrics::record);
         }
     }
 
@@ -135,7 +135,7 @@ final class AttemptRunner {
         if (isAlreadyStored) {
             attempts.forEach(ended -> publisher.publishEvent(AttemptEnded.of(ended)));
         } else {
-            messages.addFinished(attempts);
+            leasedMessages.addFinished(attempts);
         }
     }
 
@@ -155,7 +155,7 @@ final class AttemptRunner {
         boolean hasOpenedBreaker =
                 planner.attemptEnded(ended.message().id(), ended.result().availability());
         if (hasOpenedBreaker) {
-            messages.revokeReady();
+            leasedMessages.revokeReady();
         }
         planner.countResult(ended.message().leasedFrom(), isConfirmed);
         if (sender.confirmsInOwnTransaction()) {

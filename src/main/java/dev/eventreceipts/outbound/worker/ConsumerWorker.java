@@ -32,12 +32,12 @@ final class ConsumerWorker {
     private final String consumer;
     private final Target target;
     private final Sender sender;
-    private final OutboxStore store;
+    private final OutboxStore outboxStore;
     private final CircuitBreaker breaker;
     private final LeasePlanner planner;
-    private final LeasedMessages messages = new LeasedMessages(Stopwatch.STEADY_CLOCK);
+    private final LeasedMessages leasedMessages = new LeasedMessages(Stopwatch.STEADY_CLOCK);
     private final LeaseManager leases;
-    private final SenderPool slots;
+    private final SenderPool senderPool;
     private final RoundScheduler rounds = new RoundScheduler(Stopwatch.STEADY_CLOCK);
     private final Thread thread;
 
@@ -55,19 +55,21 @@ final class ConsumerWorker {
             String consumer,
             Target target,
             Sender sender,
-            OutboxStore store,
+            OutboxStore outboxStore,
             ApplicationEventPublisher publisher,
             ObservationRegistry observations,
-            AttemptMetrics timers) {
+            AttemptMetrics metrics) {
         this.consumer = consumer;
         this.target = target;
         this.sender = sender;
-        this.store = store;
+        this.outboxStore = outboxStore;
         this.breaker = new CircuitBreaker(consumer, Stopwatch.STEADY_CLOCK);
         this.planner = new LeasePlanner(target.concurrency(), sender.batchSize(), breaker);
-        this.leases = new LeaseManager(consumer, target, store, messages, planner, publisher, Stopwatch.STEADY_CLOCK);
-        var runner = new AttemptRunner(target, sender, messages, planner, publisher, observations, timers);
-        this.slots = new SenderPool(consumer, target, sender, messages, planner, runner);
+        this.leases = new LeaseManager(
+                consumer, target, outboxStore, leasedMessages, planner, publisher, Stopwatch.STEADY_CLOCK);
+        var attemptRunner =
+                new AttemptRunner(target, sender, leasedMessages, planner, publisher, observations, metrics);
+        this.senderPool = new SenderPool(consumer, target, sender, leasedMessages, planner, attemptRunner);
         this.thread = new BackgroundThread(this::run, "outbox-" + consumer);
         thread.setDaemon(true);
     }
@@ -123,7 +125,7 @@ final class ConsumerWorker {
 
     /** Leases no more messages. Attempts that have begun go on. */
     void stop() {
-        messages.close();
+        leasedMessages.close();
         isStopping = true;
         wakeUp();
     }
@@ -149,7 +151,7 @@ final class ConsumerWorker {
                 awaitNextRound();
             }
         }
-        slots.shutDown();
+        senderPool.shutDown();
         skipBackoffOfHandler();
     }
 
@@ -163,7 +165,7 @@ final class ConsumerWorker {
             return;
         }
         try {
-            store.skipBackoff(consumer, quietTime());
+            outboxStore.skipBackoff(consumer, quietTime());
         } catch (DataAccessException | TransactionException e) {
             log.warn("The failing messages of {} are retried only after their backoff", consumer, e);
         }
@@ -187,7 +189,7 @@ final class ConsumerWorker {
      * result.
      */
     private boolean hasWorkLeft() {
-        return slots.isAnyBusy() || leases.hasWorkLeft();
+        return senderPool.isAnyBusy() || leases.hasWorkLeft();
     }
 
     private void runRound() {
@@ -196,11 +198,11 @@ final class ConsumerWorker {
             leases.cancelUnsent();
             if (hasExpiredLeases) {
                 hasExpiredLeases = false; // If expired leases remain, the next poll sets this flag again.
-                store.expireLeases(consumer, target, sender.resultOfLostAttempt());
+                outboxStore.expireLeases(consumer, target, sender.resultOfLostAttempt());
             }
             if (wasResumed) {
                 wasResumed = false; // After a failure, the next poll sets this flag again.
-                store.skipBackoffAfterResume(consumer, quietTime());
+                outboxStore.skipBackoffAfterResume(consumer, quietTime());
             }
             Sequencer.Progress keys = fillSlots();
             rounds.succeed(keys);
@@ -220,16 +222,16 @@ final class ConsumerWorker {
      */
     private Sequencer.Progress fillSlots() throws InterruptedException {
         if (!isStopping) {
-            slots.reserve();
+            senderPool.reserve();
         }
         try {
-            slots.startForReady(this::wakeUp);
-            Sequencer.Progress keys = leases.storeResultsAndLease(slots.countWanted());
+            senderPool.startForReady(this::wakeUp);
+            Sequencer.Progress keys = leases.storeResultsAndLease(senderPool.countWanted());
             leases.load();
-            slots.startForReady(this::wakeUp);
+            senderPool.startForReady(this::wakeUp);
             return keys;
         } finally {
-            slots.releaseUnused();
+            senderPool.releaseUnused();
         }
     }
 

@@ -41,8 +41,8 @@ final class LeaseManager {
 
     private final String consumer;
     private final Target target;
-    private final OutboxStore store;
-    private final LeasedMessages messages;
+    private final OutboxStore outboxStore;
+    private final LeasedMessages leasedMessages;
     private final LeasePlanner planner;
     private final ApplicationEventPublisher publisher;
     private final InstantSource clock;
@@ -66,15 +66,15 @@ final class LeaseManager {
     LeaseManager(
             String consumer,
             Target target,
-            OutboxStore store,
-            LeasedMessages messages,
+            OutboxStore outboxStore,
+            LeasedMessages leasedMessages,
             LeasePlanner planner,
             ApplicationEventPublisher publisher,
             InstantSource clock) {
         this.consumer = consumer;
         this.target = target;
-        this.store = store;
-        this.messages = messages;
+        this.outboxStore = outboxStore;
+        this.leasedMessages = leasedMessages;
         this.planner = planner;
         this.publisher = publisher;
         this.clock = clock;
@@ -85,10 +85,10 @@ final class LeaseManager {
      * because the batch may have used up the time of their lease.
      */
     void cancelUnsent() {
-        unsent.addAll(messages.drainUnsent());
-        rolledBack.addAll(messages.drainRolledBack());
-        cancel(unsent, store::cancelLease);
-        cancel(rolledBack, store::dissolveBatch);
+        unsent.addAll(leasedMessages.drainUnsent());
+        rolledBack.addAll(leasedMessages.drainRolledBack());
+        cancel(unsent, outboxStore::cancelLease);
+        cancel(rolledBack, outboxStore::dissolveBatch);
     }
 
     private void cancel(List<OutboxMessage> leased, Consumer<List<OutboxMessage>> update) {
@@ -109,18 +109,18 @@ final class LeaseManager {
         if (openLease != null) {
             return Sequencer.Progress.NONE;
         }
-        unstored.addAll(messages.drainFinished());
+        unstored.addAll(leasedMessages.drainFinished());
         Instant plannedAt = clock.instant();
-        int limit = messages.wantsMore() ? wanted : 0;
+        int limit = leasedMessages.wantsMore() ? wanted : 0;
         List<LeaseQuota> quotas = planner.planLease(limit);
         if (quotas.isEmpty() && unstored.isEmpty()) {
             return Sequencer.Progress.NONE;
         }
-        Lease lease = new Lease(UUID.randomUUID(), consumer, target, limit, quotas, messages.freeBytes());
+        Lease lease = new Lease(UUID.randomUUID(), consumer, target, limit, quotas, leasedMessages.freeBytes());
         if (!quotas.isEmpty()) { // Remember the lease first: the commit may succeed even if the call fails.
             openLease = new OpenLease(lease, plannedAt);
         }
-        Round round = store.storeResultsAndLease(unstored, lease);
+        Round round = outboxStore.storeResultsAndLease(unstored, lease);
         if (round.leased() != null) {
             enqueue(round.leased(), plannedAt);
         }
@@ -142,7 +142,7 @@ final class LeaseManager {
             return;
         }
         boolean mayStillCommit = clock.instant().isBefore(open.plannedAt.plus(MAX_WAIT_FOR_COMMIT));
-        List<Leased> leased = store.findLeased(open.lease);
+        List<Leased> leased = outboxStore.findLeased(open.lease);
         if (!leased.isEmpty() || !mayStillCommit) {
             enqueue(leased, open.plannedAt);
         }
@@ -153,9 +153,9 @@ final class LeaseManager {
         openLease = null; // Cleared now, so that these messages cannot be loaded and sent a second time.
 
         List<OutboxMessage> loaded = withoutRunning(leased.stream().filter(Leased::isLoaded));
-        if (clock.instant().isBefore(plannedAt.plus(MAX_WAIT_AFTER_LEASE)) && !messages.isRevoked(plannedAt)) {
+        if (clock.instant().isBefore(plannedAt.plus(MAX_WAIT_AFTER_LEASE)) && !leasedMessages.isRevoked(plannedAt)) {
             loaded.forEach(message -> planner.attemptStarted(message.id(), message.leasedFrom()));
-            messages.addReady(loaded, plannedAt);
+            leasedMessages.addReady(loaded, plannedAt);
         } else {
             unsent.addAll(loaded);
         }
@@ -174,6 +174,6 @@ final class LeaseManager {
 
     boolean hasWorkLeft() {
         boolean isAllStored = unstored.isEmpty() && unsent.isEmpty() && rolledBack.isEmpty();
-        return openLease != null || !isAllStored || !messages.isEmpty();
+        return openLease != null || !isAllStored || !leasedMessages.isEmpty();
     }
 }

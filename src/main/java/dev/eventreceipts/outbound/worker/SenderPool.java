@@ -23,9 +23,9 @@ final class SenderPool {
     private final String consumer;
     private final Target target;
     private final Sender sender;
-    private final LeasedMessages messages;
+    private final LeasedMessages leasedMessages;
     private final LeasePlanner planner;
-    private final AttemptRunner runner;
+    private final AttemptRunner attemptRunner;
     private final ExecutorService threads;
     private final AtomicInteger busy = new AtomicInteger();
 
@@ -36,15 +36,15 @@ final class SenderPool {
             String consumer,
             Target target,
             Sender sender,
-            LeasedMessages messages,
+            LeasedMessages leasedMessages,
             LeasePlanner planner,
-            AttemptRunner runner) {
+            AttemptRunner attemptRunner) {
         this.consumer = consumer;
         this.target = target;
         this.sender = sender;
-        this.messages = messages;
+        this.leasedMessages = leasedMessages;
         this.planner = planner;
-        this.runner = runner;
+        this.attemptRunner = attemptRunner;
 
         var threadFactory = new CustomizableThreadFactory("outbox-" + consumer + "-slot-");
         threadFactory.setDaemon(true);
@@ -65,7 +65,7 @@ final class SenderPool {
 
     /** How many messages should be leased for the reserved and the busy slots. */
     int countWanted() {
-        return planner.countWanted(reserved, busy.get(), messages.countReady());
+        return planner.countWanted(reserved, busy.get(), leasedMessages.countReady());
     }
 
     boolean isAnyBusy() {
@@ -77,7 +77,7 @@ final class SenderPool {
      * and calls {@code whenFree}.
      */
     void startForReady(Runnable whenFree) {
-        int needed = Math.min(reserved, messages.countReady());
+        int needed = Math.min(reserved, leasedMessages.countReady());
         for (int i = 0; i < needed; i++) {
             start(whenFree);
             reserved--;
@@ -115,11 +115,11 @@ final class SenderPool {
     private void sendReady() {
         int attempts = 0;
         do {
-            List<OutboxMessage> batch = messages.takeBatch(planner.batchLimit());
+            List<OutboxMessage> batch = leasedMessages.takeBatch(planner.batchLimit());
             if (batch.isEmpty()) {
                 return;
             }
-            runner.run(batch);
+            attemptRunner.run(batch);
             attempts++;
         } while (planner.isHandlerQuick() && attempts < MAX_ATTEMPTS_IN_A_ROW);
     }

@@ -39,14 +39,14 @@ import org.springframework.stereotype.Component;
 public class WorkerManager implements SmartLifecycle, HealthIndicator {
 
     private final Sender.Source senders;
-    private final OutboxStore store;
+    private final OutboxStore outboxStore;
     private final Poller poller;
     private final Sequencer sequencer;
     private final ContractRegistry contracts;
     private final VitalThreadMonitor vitalThreads;
     private final ApplicationEventPublisher publisher;
     private final ObservationRegistry observations;
-    private final AttemptMetrics timers;
+    private final AttemptMetrics metrics;
 
     /** The workers by consumer id. The map is empty before the application is ready, and while it is paused. */
     private final Map<String, ConsumerWorker> workers = new ConcurrentHashMap<>();
@@ -61,23 +61,23 @@ public class WorkerManager implements SmartLifecycle, HealthIndicator {
 
     WorkerManager(
             Sender.Source senders,
-            OutboxStore store,
+            OutboxStore outboxStore,
             Poller poller,
             Sequencer sequencer,
             ContractRegistry contracts,
             VitalThreadMonitor vitalThreads,
             ApplicationEventPublisher publisher,
-            AttemptMetrics timers,
+            AttemptMetrics metrics,
             Host host) {
         this.senders = senders;
-        this.store = store;
+        this.outboxStore = outboxStore;
         this.poller = poller;
         this.sequencer = sequencer;
         this.contracts = contracts;
         this.vitalThreads = vitalThreads;
         this.publisher = publisher;
         this.observations = host.observations();
-        this.timers = timers;
+        this.metrics = metrics;
     }
 
     @Override
@@ -112,7 +112,7 @@ public class WorkerManager implements SmartLifecycle, HealthIndicator {
 
     private void startWorker(String consumer, Target target) {
         Sender sender = Objects.requireNonNull(senders.byTarget().get(target));
-        var worker = new ConsumerWorker(consumer, target, sender, store, publisher, observations, timers);
+        var worker = new ConsumerWorker(consumer, target, sender, outboxStore, publisher, observations, metrics);
         worker.start(vitalThreads);
         workers.put(consumer, worker);
     }

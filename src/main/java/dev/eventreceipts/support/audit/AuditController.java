@@ -12,10 +12,10 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class AuditController {
 
-    private final AuditLog entries;
+    private final AuditLog audit;
 
-    AuditController(AuditLog entries) {
-        this.entries = entries;
+    AuditController(AuditLog audit) {
+        this.audit = audit;
     }
 
     /** What operators did, newest first. */
@@ -24,7 +24,7 @@ class AuditController {
         String prefix = Links.to("");
         String link = filter.target;
         String path = link != null && link.startsWith(prefix) ? link.substring(prefix.length()) : link;
-        return entries.search()
+        return audit.search()
                 .where(Conditions.equal("operator", filter.operator))
                 .where(Conditions.equal("action", filter.action))
                 .where(Conditions.equal("target", path))

@@ -28,13 +28,13 @@ public class JobService {
     private static final Duration HEAD_START = Duration.ofSeconds(2);
 
     private final JobRepository repository;
-    private final JobRunner runner;
+    private final JobRunner jobRunner;
     private final Database database;
     private final DatabaseClock clock;
 
-    JobService(JobRepository repository, JobRunner runner, Database database, DatabaseClock clock) {
+    JobService(JobRepository repository, JobRunner jobRunner, Database database, DatabaseClock clock) {
         this.repository = repository;
-        this.runner = runner;
+        this.jobRunner = jobRunner;
         this.database = database;
         this.clock = clock;
     }
@@ -69,7 +69,7 @@ public class JobService {
                         job.reason(),
                         now,
                         now));
-        runner.expectJob();
+        jobRunner.expectJob();
         return job;
     }
 
@@ -85,7 +85,7 @@ public class JobService {
             UUID id = enqueue(request, 0, Job.MAX_RATE).id();
             Job added = repository.findLockedById(id).orElseThrow();
             added.postponeTo(added.createdAt().plus(HEAD_START));
-            runner.runStep(added);
+            jobRunner.runStep(added);
             return added;
         });
         Instant deadline = job.createdAt().plus(SEARCH_IN_REQUEST);
@@ -94,7 +94,7 @@ public class JobService {
             if (findsLittle && clock.instant().isAfter(deadline)) {
                 break;
             }
-            runner.runStepNow(job.id());
+            jobRunner.runStepNow(job.id());
             job = repository.findById(job.id()).orElseThrow();
         }
         return job;
@@ -106,13 +106,13 @@ public class JobService {
 
     /** Waits for the job's current step, and locks the job so that the caller's transaction can change it. */
     public Optional<Job> findAndLock(JobKind<?> kind, UUID id) {
-        runner.expectJob(); // The caller may resume the job.
+        jobRunner.expectJob(); // The caller may resume the job.
         return repository.findLockedById(id).filter(job -> job.kind().equals(kind.name()));
     }
 
     /** The jobs of one type that are running. */
     public List<Job> findRunning(JobKind<?> kind) {
-        return runner.findRunning().stream()
+        return jobRunner.findRunning().stream()
                 .filter(job -> job.kind().equals(kind.name()))
                 .toList();
     }

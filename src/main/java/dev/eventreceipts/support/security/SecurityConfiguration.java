@@ -68,8 +68,8 @@ class SecurityConfiguration {
     private final @Nullable SingleSignOn singleSignOn;
     private final Collection<Operator> operators;
 
-    SecurityConfiguration(SecurityProperties properties, LocalAccess local) throws MalformedURLException {
-        this.open = local.isOpen();
+    SecurityConfiguration(SecurityProperties properties, LocalAccess localAccess) throws MalformedURLException {
+        this.open = localAccess.isOpen();
         this.singleSignOn = properties.oidc() == null ? null : new SingleSignOn(properties.oidc());
         this.operators = !properties.hasOperators() && !open
                 ? List.of(generateOperator())

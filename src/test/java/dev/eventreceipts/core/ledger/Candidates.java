@@ -25,8 +25,8 @@ final class Candidates {
 
     private Candidates() {}
 
-    static List<String> reasons(RecordingResult outcome) {
-        return outcome.rejections().stream()
+    static List<String> reasons(RecordingResult result) {
+        return result.rejections().stream()
                 .map(rejection -> rejection.violations().get(0).code())
                 .toList();
     }

@@ -84,13 +84,13 @@ class LedgerIntegrationTests {
         private Database database;
 
         @ReceiverBean
-        private ReceiptTable table;
+        private ReceiptTable receiptTable;
 
         @ReceiverBean
         private RejectionStore rejectionStore;
 
         @ReceiverBean
-        private TrafficCounter traffic;
+        private TrafficCounter trafficCounter;
 
         @ReceiverBean
         private DatabaseClock clock;
@@ -102,10 +102,11 @@ class LedgerIntegrationTests {
             var group =
                     IntStream.range(0, 1_900).mapToObj(n -> with(paid(id + n))).toList();
 
-            List<RecordingResult> outcomes =
-                    new ReplayRecorder(counting(dataSource), clock.instant(), table, traffic).recordReplay(group);
+            List<RecordingResult> results = new ReplayRecorder(
+                            counting(dataSource), clock.instant(), receiptTable, trafficCounter)
+                    .recordReplay(group);
 
-            assertThat(outcomes)
+            assertThat(results)
                     .hasSize(1_900)
                     .extracting(RecordingResult::state)
                     .containsOnly(DeliveryState.CONTRACT_UPDATE_REQUIRED);
@@ -117,10 +118,10 @@ class LedgerIntegrationTests {
             record(paid(id));
             var group = IntStream.range(0, 50).mapToObj(n -> paid(id + n)).toList();
 
-            List<RecordingResult> outcomes =
+            List<RecordingResult> results =
                     recorder(counting(dataSource), clock.instant()).recordDeliveries(group);
 
-            assertThat(outcomes).hasSize(50).allMatch(RecordingResult::hasEffect);
+            assertThat(results).hasSize(50).allMatch(RecordingResult::hasEffect);
             assertThat(statements).hasValue(1);
         }
 
@@ -163,10 +164,10 @@ class LedgerIntegrationTests {
         void rejectionsKeepTheirOrderIfTheGroupIsWrittenOneByOne() {
             var group = List.of(paid(id + "\0"), rejected(id + 1, "a"), rejected(id + 2, "b"), rejected(id + 3, "c"));
 
-            List<RecordingResult> outcomes = receipts.record(group, ReceiptRepository.TIMEOUT);
+            List<RecordingResult> results = receipts.record(group, ReceiptRepository.TIMEOUT);
 
-            assertThat(outcomes.subList(1, 4).stream()
-                            .map(outcome -> outcome.rejections().get(0).rejectionId())
+            assertThat(results.subList(1, 4).stream()
+                            .map(result -> result.rejections().get(0).rejectionId())
                             .map(Objects::requireNonNull)
                             .map(rejection ->
                                     rejections.findById(rejection).orElseThrow().firstSeenAt()))
@@ -178,15 +179,15 @@ class LedgerIntegrationTests {
         void twoWritersThatStoreAnEventInTheSameMicrosecondShareIt() {
             Instant now = clock.instant();
 
-            List<RecordingResult> outcomes = Stream.of("orders@1", "billing@1")
+            List<RecordingResult> results = Stream.of("orders@1", "billing@1")
                     .map(consumer -> recorder(database.deliveries(), now)
                             .recordDeliveries(List.of(with(paid(id), accepted(consumer, "paid"))))
                             .get(0))
                     .toList();
 
-            assertThat(outcomes).allMatch(RecordingResult::hasEffect);
-            assertThat(receipt(outcomes.get(1)).event().eventKey())
-                    .isEqualTo(receipt(outcomes.get(0)).event().eventKey());
+            assertThat(results).allMatch(RecordingResult::hasEffect);
+            assertThat(receipt(results.get(1)).event().eventKey())
+                    .isEqualTo(receipt(results.get(0)).event().eventKey());
         }
 
         /**
@@ -213,8 +214,8 @@ class LedgerIntegrationTests {
                 long before = jdbc.sql(rowsRead).query(Long.class).single();
 
                 List<KnownReceipt> found = new ArrayList<>();
-                table.forEach(database.shared(), ids, found::add);
-                table.countDuplicates(
+                receiptTable.forEach(database.shared(), ids, found::add);
+                receiptTable.countDuplicates(
                         database.shared(),
                         List.of(new ResultResolver.DuplicateCount(ids.get(0), 1, false)),
                         Instant.now());
@@ -226,7 +227,7 @@ class LedgerIntegrationTests {
         }
 
         private GroupRecorder recorder(SqlWriter writer, Instant now) {
-            return new GroupRecorder(writer, now, table, rejectionStore, traffic);
+            return new GroupRecorder(writer, now, receiptTable, rejectionStore, trafficCounter);
         }
 
         /** Outside a transaction, each statement takes a connection. */
@@ -263,7 +264,7 @@ class LedgerIntegrationTests {
         static final JsonMapper JSON = JsonMapper.builder().build();
 
         @ReceiverBean
-        LedgerReplay ledger;
+        LedgerReplay ledgerReplay;
 
         @ReceiverBean
         ReceiptRepository receipts;
@@ -304,10 +305,10 @@ class LedgerIntegrationTests {
 
         @Test
         void manySimultaneousDeliveriesOfOneEventRecordItOnce() throws InterruptedException {
-            List<RecordingResult> outcomes = Together.times(64, n -> record(paid(id)));
+            List<RecordingResult> results = Together.times(64, n -> record(paid(id)));
 
-            assertThat(outcomes).filteredOn(RecordingResult::hasEffect).hasSize(1);
-            assertThat(receipt(outcomes.get(0)).duplicates()).isEqualTo(63);
+            assertThat(results).filteredOn(RecordingResult::hasEffect).hasSize(1);
+            assertThat(receipt(results.get(0)).duplicates()).isEqualTo(63);
         }
 
         @Test
@@ -331,25 +332,25 @@ class LedgerIntegrationTests {
 
         @Test
         void ofSimultaneousContentsOneIsRecordedAndTheOthersConflict() throws InterruptedException {
-            List<RecordingResult> outcomes = Together.times(40, n -> record(request(id, "status-" + n)));
+            List<RecordingResult> results = Together.times(40, n -> record(request(id, "status-" + n)));
 
-            assertThat(outcomes).filteredOn(RecordingResult::hasEffect).hasSize(1);
-            assertThat(outcomes)
-                    .filteredOn(outcome -> reasons(outcome).equals(List.of("identity-conflict")))
+            assertThat(results).filteredOn(RecordingResult::hasEffect).hasSize(1);
+            assertThat(results)
+                    .filteredOn(result -> reasons(result).equals(List.of("identity-conflict")))
                     .hasSize(39);
         }
 
         @Test
         void eachConsumerHasItsOwnReceiptAndRejection() {
             Candidate.Valid event = paid(id);
-            RecordingResult outcome =
+            RecordingResult result =
                     record(with(event, accepted("a@1", "paid"), accepted("b@1", "paid"), rejecting("c@1")));
 
-            assertThat(outcome.state()).isEqualTo(DeliveryState.CONTRACT_UPDATE_REQUIRED);
-            assertThat(outcome.receipts())
+            assertThat(result.state()).isEqualTo(DeliveryState.CONTRACT_UPDATE_REQUIRED);
+            assertThat(result.receipts())
                     .extracting(entry -> entry.receipt().consumer())
                     .containsExactly("a@1", "b@1");
-            assertThat(outcome.rejections())
+            assertThat(result.rejections())
                     .extracting(RejectionDetails::consumer)
                     .containsExactly("c@1");
             assertThat(count("event")).isEqualTo(1);
@@ -366,8 +367,8 @@ class LedgerIntegrationTests {
             record(with(paid(id), accepted("a@1", "paid"), rejecting("b@1")));
 
             RecordingResult delivered = record(with(paid(id), accepted("a@1", "paid"), accepted("b@1", "paid")));
-            List<RecordingResult> replayed =
-                    transactions.execute(status -> ledger.replay(List.of(with(paid(id), accepted("c@1", "paid")))));
+            List<RecordingResult> replayed = transactions.execute(
+                    status -> ledgerReplay.replay(List.of(with(paid(id), accepted("c@1", "paid")))));
 
             assertThat(List.of(delivered, replayed.get(0))).allMatch(RecordingResult::hasEffect);
             assertThat(count("event")).isOne();
@@ -408,10 +409,10 @@ class LedgerIntegrationTests {
         void unreadDifferenceIsADuplicateWithInputDiffered() {
             record(paid(id));
 
-            RecordingResult outcome = record(paidWithUnreadMember(id));
+            RecordingResult result = record(paidWithUnreadMember(id));
 
-            assertThat(outcome.state()).isEqualTo(DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED);
-            assertThat(receipt(outcome).inputDiffered()).isTrue();
+            assertThat(result.state()).isEqualTo(DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED);
+            assertThat(receipt(result).inputDiffered()).isTrue();
             assertThat(count("event")).isEqualTo(1);
         }
 
@@ -429,12 +430,12 @@ class LedgerIntegrationTests {
 
         @Test
         void rejectedInputIsStoredOnceAndCounted() throws InterruptedException {
-            List<RecordingResult> outcomes = Together.times(20, n -> record(rejected(id, "paid")));
+            List<RecordingResult> results = Together.times(20, n -> record(rejected(id, "paid")));
 
-            assertThat(outcomes)
-                    .extracting(outcome -> rejection(outcome).id())
-                    .containsOnly(rejection(outcomes.get(0)).id());
-            JsonNode json = JSON.readTree(JSON.writeValueAsString(rejection(outcomes.get(0))));
+            assertThat(results)
+                    .extracting(result -> rejection(result).id())
+                    .containsOnly(rejection(results.get(0)).id());
+            JsonNode json = JSON.readTree(JSON.writeValueAsString(rejection(results.get(0))));
             assertThat(json.at("/count").intValue()).isEqualTo(20);
             assertThat(json.at("/state").stringValue()).isEqualTo("contract-update-required");
             assertThat(json.at("/resolution").stringValue()).isEqualTo("open");
@@ -446,13 +447,13 @@ class LedgerIntegrationTests {
         void invalidInputIsStoredWhateverBytesItHas() {
             byte[] body = {0, (byte) 0xff, 1};
             EventSummary summary = new EventSummary("a\0b", "\ud800", "type\0", null);
-            RecordingResult outcome = recordInvalid(
+            RecordingResult result = recordInvalid(
                     new Delivery("shop", List.of(new Header("ce-id", "\0\udfff")), body),
                     new ReadResult.Invalid(
                             List.of(new Violation(Reason.INVALID_ATTRIBUTE, "id", "No control characters.")), summary));
 
-            assertThat(outcome.state()).isEqualTo(DeliveryState.REJECTED);
-            Rejection stored = rejection(outcome);
+            assertThat(result.state()).isEqualTo(DeliveryState.REJECTED);
+            Rejection stored = rejection(result);
             assertThat(stored.delivery().body()).isEqualTo(body);
             assertThat(stored.producer()).isEqualTo("shop");
         }
@@ -475,11 +476,11 @@ class LedgerIntegrationTests {
             jdbc.sql("alter table event_receipts_receipt add constraint rejected check (consumer <> 'bad@1')")
                     .update();
             try {
-                List<RecordingResult> outcomes = Together.times(
+                List<RecordingResult> results = Together.times(
                         20, n -> record(n % 5 == 0 ? with(paid(id + n), accepted("bad@1", "paid")) : paid(id + n)));
 
                 for (int n = 0; n < 20; n++) {
-                    assertThat(outcomes.get(n).state())
+                    assertThat(results.get(n).state())
                             .isEqualTo(n % 5 == 0 ? DeliveryState.REJECTED : DeliveryState.EFFECT_RECORDED);
                 }
             } finally {
@@ -519,14 +520,14 @@ class LedgerIntegrationTests {
                     valid.fingerprints(),
                     null);
 
-            List<RecordingResult> outcomes =
+            List<RecordingResult> results =
                     receipts.record(List.of(paid(id + "a"), broken, paid(id + "b")), ReceiptRepository.TIMEOUT);
 
-            assertThat(outcomes)
+            assertThat(results)
                     .extracting(RecordingResult::state)
                     .containsExactly(
                             DeliveryState.EFFECT_RECORDED, DeliveryState.REJECTED, DeliveryState.EFFECT_RECORDED);
-            assertThat(rejection(outcomes.get(1)).reason()).isEqualTo("malformed-event");
+            assertThat(rejection(results.get(1)).reason()).isEqualTo("malformed-event");
         }
 
         @Test
@@ -557,10 +558,10 @@ class LedgerIntegrationTests {
         void dryRunPredictsAReplayAndWritesNothing() {
             record(paid(id));
 
-            List<RecordingResult> outcomes =
-                    ledger.dryRun(List.of(paid(id), request(id, "lost"), paid(id + "b"), rejected(id + "c", "paid")));
+            List<RecordingResult> results = ledgerReplay.dryRun(
+                    List.of(paid(id), request(id, "lost"), paid(id + "b"), rejected(id + "c", "paid")));
 
-            assertThat(outcomes)
+            assertThat(results)
                     .extracting(RecordingResult::state)
                     .containsExactly(
                             DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED,
@@ -574,23 +575,26 @@ class LedgerIntegrationTests {
         void replayRecordsInTheCallersTransactionAndCountsNothing() {
             record(paid(id));
             assertThatThrownBy(() -> transactions.executeWithoutResult(status -> {
-                        assertThat(ledger.replay(List.of(paid(id + "b"))).get(0).hasEffect())
+                        assertThat(ledgerReplay
+                                        .replay(List.of(paid(id + "b")))
+                                        .get(0)
+                                        .hasEffect())
                                 .isTrue();
                         throw new IllegalStateException();
                     }))
                     .isInstanceOf(IllegalStateException.class);
 
-            List<RecordingResult> outcomes = transactions.execute(
-                    status -> ledger.replay(List.of(paid(id), paid(id + "b"), rejected(id + "c", "paid"))));
+            List<RecordingResult> results = transactions.execute(
+                    status -> ledgerReplay.replay(List.of(paid(id), paid(id + "b"), rejected(id + "c", "paid"))));
 
-            assertThat(outcomes)
+            assertThat(results)
                     .extracting(RecordingResult::state)
                     .containsExactly(
                             DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED,
                             DeliveryState.EFFECT_RECORDED,
                             DeliveryState.CONTRACT_UPDATE_REQUIRED);
-            assertThat(receipt(outcomes.get(0)).duplicates()).isZero();
-            assertThat(outcomes.get(2).rejections().get(0).rejectionId()).isNull();
+            assertThat(receipt(results.get(0)).duplicates()).isZero();
+            assertThat(results.get(2).rejections().get(0).rejectionId()).isNull();
         }
 
         RecordingResult recordInvalid(Delivery delivery, ReadResult.Invalid invalid) {
@@ -602,12 +606,12 @@ class LedgerIntegrationTests {
             return receipts.record(List.of(request), ReceiptRepository.TIMEOUT).get(0);
         }
 
-        StoredReceipt receipt(RecordingResult outcome) {
-            return receipts.findById(outcome.receipts().get(0).receipt().id()).orElseThrow();
+        StoredReceipt receipt(RecordingResult result) {
+            return receipts.findById(result.receipts().get(0).receipt().id()).orElseThrow();
         }
 
-        Rejection rejection(RecordingResult outcome) {
-            UUID id = Objects.requireNonNull(outcome.rejections().get(0).rejectionId());
+        Rejection rejection(RecordingResult result) {
+            UUID id = Objects.requireNonNull(result.rejections().get(0).rejectionId());
             return rejections.findById(id).orElseThrow();
         }
 

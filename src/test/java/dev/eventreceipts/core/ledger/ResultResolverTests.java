@@ -33,21 +33,21 @@ class ResultResolverTests {
         List<Candidate.Valid> group = List.of(RECORDED, paid("1"), paid("1"));
         ResultResolver decisions = forDeliveries(group);
 
-        List<RecordingResult> outcomes = group.stream().map(decisions::decide).toList();
+        List<RecordingResult> results = group.stream().map(decisions::decide).toList();
 
-        assertThat(outcomes).extracting(RecordingResult::hasEffect).containsExactly(true, false, false);
-        assertThat(outcomes)
-                .extracting(outcome -> outcome.receipts().get(0).receipt().duplicates())
+        assertThat(results).extracting(RecordingResult::hasEffect).containsExactly(true, false, false);
+        assertThat(results)
+                .extracting(result -> result.receipts().get(0).receipt().duplicates())
                 .containsExactly(0L, 1L, 2L);
         assertThat(decisions.duplicates()).containsExactly(new DuplicateCount(RECEIPT, 2, false));
     }
 
     @Test
     void differenceThatTheConsumerDoesNotReadIsADuplicateWithInputDiffered() {
-        RecordingResult outcome = decide(paidWithUnreadMember("1"));
+        RecordingResult result = decide(paidWithUnreadMember("1"));
 
-        assertThat(outcome.state()).isEqualTo(DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED);
-        assertThat(outcome.receipts().get(0).receipt().inputDiffered()).isTrue();
+        assertThat(result.state()).isEqualTo(DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED);
+        assertThat(result.receipts().get(0).receipt().inputDiffered()).isTrue();
     }
 
     @Test
@@ -69,10 +69,10 @@ class ResultResolverTests {
 
     @Test
     void rejectionOfAContractComesBeforeAConflict() {
-        RecordingResult outcome =
+        RecordingResult result =
                 decide(with(request("1", "lost"), accepted("orders@1", "lost"), rejecting("billing@1")));
 
-        assertThat(reasons(outcome)).containsExactly("schema-version-not-accepted", "identity-conflict");
+        assertThat(reasons(result)).containsExactly("schema-version-not-accepted", "identity-conflict");
     }
 
     @Test

@@ -122,9 +122,9 @@ class WebhookRetryIntegrationTests {
     }
 
     private static void removeData(UUID receipt) {
-        LedgerRetention retention = running.bean(LedgerRetention.class);
+        LedgerRetention ledgerRetention = running.bean(LedgerRetention.class);
         running.bean(Database.class)
-                .inWriteTransaction(() -> retention.expireData(retention.findByIds(List.of(receipt))));
+                .inWriteTransaction(() -> ledgerRetention.expireData(ledgerRetention.findByIds(List.of(receipt))));
     }
 
     private static void erase(String provider, String id) {

@@ -58,7 +58,7 @@ class TrafficIntegrationTests {
         private Traffic traffic;
 
         @ReceiverBean
-        private TrafficCounter counter;
+        private TrafficCounter trafficCounter;
 
         @ReceiverBean
         private JdbcTemplate jdbc;
@@ -86,7 +86,7 @@ class TrafficIntegrationTests {
         void countingDoesNotCommitTheCallersTransaction(@ReceiverBean PlatformTransactionManager transactions) {
             new TransactionTemplate(transactions).executeWithoutResult(status -> {
                 jdbc.update("insert into event_receipts_traffic_minute (id, measure, name) values (99999999, '', '')");
-                counter.add(Measure.DUPLICATE, null, 1);
+                trafficCounter.add(Measure.DUPLICATE, null, 1);
                 traffic.flushAndFind(ofThisTest);
                 status.setRollbackOnly();
             });
@@ -221,7 +221,7 @@ class TrafficIntegrationTests {
                     "alter table event_receipts_traffic add constraint failing check (events = 0 or source <> '%s')"
                             .formatted(source));
             deliver(3, n -> source, n -> "\"currency\":978");
-            counter.flush();
+            trafficCounter.flush();
             assertThat(check("currency").at("/newlyRejected/count")).isEqualTo("3");
             assertThat(new ReceiverClient(port)
                             .get("/receipts?source=" + source)

@@ -46,7 +46,7 @@ class QueryIntegrationTests {
         @Tag("plan")
         void typesReadOnlyTheNewestRejections(
                 @LocalServerPort int port,
-                @ReceiverBean RejectionQueries rejections,
+                @ReceiverBean RejectionQueries rejectionQueries,
                 @ReceiverBean JdbcTemplate jdbc,
                 @ReceiverBean TransactionTemplate transactions) {
             new ReceiverClient(port).binary(ReceiverClient.newId(), ReceiverClient.data(3, "paid"));
@@ -66,7 +66,7 @@ class QueryIntegrationTests {
                 jdbc.update(copyTheNewest);
                 long before = jdbc.queryForList(rowsRead, Long.class).get(0);
 
-                List<SourceCount> counts = rejections.countBySource(100);
+                List<SourceCount> counts = rejectionQueries.countBySource(100);
 
                 assertThat(jdbc.queryForList(rowsRead, Long.class).get(0) - before)
                         .isBetween(100L, 500L);

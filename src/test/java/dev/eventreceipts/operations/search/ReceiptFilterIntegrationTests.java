@@ -27,7 +27,7 @@ class ReceiptFilterIntegrationTests {
     int port;
 
     @ReceiverBean
-    EventSearch search;
+    EventSearch eventSearch;
 
     private final String subject = ReceiverClient.newId();
 
@@ -60,7 +60,10 @@ class ReceiptFilterIntegrationTests {
 
     private List<String> findOutcomes(Map<String, Object> parameters) {
         ReceiptFilter filter = JsonMapper.shared().convertValue(parameters, ReceiptFilter.class);
-        return search.find(filter, new EventSearch.RejectionCriteria(null, null), new Paging(10, null)).items().stream()
+        return eventSearch
+                .find(filter, new EventSearch.RejectionCriteria(null, null), new Paging(10, null))
+                .items()
+                .stream()
                 .map(row -> row.outcome().toString())
                 .toList();
     }

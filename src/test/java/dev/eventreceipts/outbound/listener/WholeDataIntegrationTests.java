@@ -101,9 +101,9 @@ class WholeDataIntegrationTests {
     }
 
     private static void expireData(UUID receipt) {
-        LedgerRetention retention = withCode.bean(LedgerRetention.class);
+        LedgerRetention ledgerRetention = withCode.bean(LedgerRetention.class);
         List<UUID> expired = withCode.bean(Database.class)
-                .inWriteTransaction(() -> retention.expireData(retention.findByIds(List.of(receipt))));
+                .inWriteTransaction(() -> ledgerRetention.expireData(ledgerRetention.findByIds(List.of(receipt))));
         assertThat(expired).containsExactly(receipt);
     }
 }

@@ -63,25 +63,26 @@ class DecisionIntegrationTests {
         }
 
         @Test
-        void messageThatMovesDuringTheSearchIsListed(@ReceiverBean MessageSearch search) {
+        void messageThatMovesDuringTheSearchIsListed(@ReceiverBean MessageSearch messageSearch) {
             removeMessages("mail");
             String message = deliverUntil("uncertain", "mail", "500");
 
-            Response page = getWhileMoving("/messages?consumer=mail@1", search, "queries", message, "state = 'failed'");
+            Response page = getWhileMoving(
+                    "/messages?consumer=mail@1", messageSearch, "messageQueries", message, "state = 'failed'");
 
             assertThat(page.body().findValuesAsString("id")).contains(message);
         }
 
         @Test
-        void receiptWhoseMessageMovesDuringTheSearchIsListed(@ReceiverBean ReceiptSearch search) {
+        void receiptWhoseMessageMovesDuringTheSearchIsListed(@ReceiverBean ReceiptSearch receiptSearch) {
             String message = deliverUntil("uncertain", "mail", "500");
             leaveBehind(message, "state = 'pending', due_at = current_timestamp + interval '1' hour");
             // A consumer with few receipts is searched without the states of its messages.
             String addTraffic = "update event_receipts_traffic set events = events + ? where consumer = 'mail@1'";
             jdbc.update(addTraffic, 10_000);
 
-            Response page =
-                    getWhileMoving("/receipts?outcome=retrying", search, "messages", message, "state = 'waiting'");
+            Response page = getWhileMoving(
+                    "/receipts?outcome=retrying", receiptSearch, "messageQueries", message, "state = 'waiting'");
 
             jdbc.update(addTraffic, -10_000);
             assertThat(page.body().findValuesAsString("id")).contains(message);

@@ -585,11 +585,11 @@ class OrderIntegrationTests {
             awaitState("head", "failed");
             assertThatOnlyOtherKeysGoOn("strict");
             List<UUID> head = List.of(UUID.fromString(messages.get(key + "head").substring("/messages/".length())));
-            MessageRetention retention = running.bean(MessageRetention.class);
+            MessageRetention messageRetention = running.bean(MessageRetention.class);
 
             running.bean(Database.class).runInWriteTransaction(() -> {
-                retention.dismissUnfinished(head);
-                retention.remove(head);
+                messageRetention.dismissUnfinished(head);
+                messageRetention.remove(head);
             });
 
             expect("next").answer(200);

@@ -125,10 +125,10 @@ class RoundPlanIntegrationTests {
     }
 
     private static List<OutboxStore.Leased> runRound() {
-        OutboxStore store = running.bean(OutboxStore.class);
+        OutboxStore outboxStore = running.bean(OutboxStore.class);
         List<LeaseQuota> quotas = List.of(new LeaseQuota(Queue.NEW, 4), new LeaseQuota(Queue.RETRIES, 2));
         var lease = new OutboxStore.Lease(UUID.randomUUID(), CONSUMER, TARGET, 4, quotas, 1_000_000);
         return Objects.requireNonNullElseGet(
-                store.storeResultsAndLease(List.of(), lease).leased(), () -> store.findLeased(lease));
+                outboxStore.storeResultsAndLease(List.of(), lease).leased(), () -> outboxStore.findLeased(lease));
     }
 }

@@ -80,34 +80,37 @@ class UnknownBacklogIntegrationTests {
     }
 
     private static Stream<DynamicTest> queries() {
-        var queries = running.bean(MessageQueries.class);
-        var results = running.bean(ConsumerResultQueries.class);
+        var messageQueries = running.bean(MessageQueries.class);
+        var resultQueries = running.bean(ConsumerResultQueries.class);
         Instant now = Instant.now();
         return Stream.of(
-                query("findRanges", 2_000, () -> queries.findRanges(MessageState.UNFINISHED)),
+                query("findRanges", 2_000, () -> messageQueries.findRanges(MessageState.UNFINISHED)),
                 query(
                         "poll",
                         2_000,
                         () -> assertThat(running.bean(Poller.class).poll(List.of("billing@1", "stock@1")))
                                 .extracting(Poller.Range::consumer)
                                 .containsOnly("billing@1", "stock@1")),
-                query("findConsumers", 2_000, () -> queries.findConsumers(MessageState.UNFINISHED)),
-                query("countWaiting", 100, () -> queries.countWaiting(KEY)),
-                query("count of a large backlog", ONE_COUNT, () -> queries.count("billing@1", MessageState.ON_THE_WAY)),
-                query("count of a small backlog", 100, () -> queries.count("small@1", MessageState.ON_THE_WAY)),
+                query("findConsumers", 2_000, () -> messageQueries.findConsumers(MessageState.UNFINISHED)),
+                query("countWaiting", 100, () -> messageQueries.countWaiting(KEY)),
+                query(
+                        "count of a large backlog",
+                        ONE_COUNT,
+                        () -> messageQueries.count("billing@1", MessageState.ON_THE_WAY)),
+                query("count of a small backlog", 100, () -> messageQueries.count("small@1", MessageState.ON_THE_WAY)),
                 query(
                         "count of all unfinished states",
                         ONE_COUNT,
-                        () -> queries.count("billing@1", MessageState.UNFINISHED)),
-                query("countWaitingSince of many", ONE_COUNT, () -> results.countWaitingSince("billing@1", now)),
-                query("countWaitingSince of few", 2_000, () -> results.countWaitingSince("small@1", now)),
-                query("countFailures", 35_000, queries::countFailures),
-                query("findLastFailures", 2_000, () -> queries.findLastFailures("billing@1")),
-                query("findLastSuccess", 100, () -> results.findLastSuccess("billing@1")),
-                query("findFailuresAfter", 5_000, () -> results.findFailuresAfter("stock@1", Instant.EPOCH, 5)),
-                query("findOverdue without order", 5_000, () -> queries.findOverdue("billing@1", now)),
-                query("findOverdue with order", 5_000, () -> queries.findOverdue("stock@1", now)),
-                query("findFirstDue", 2_000, () -> queries.findFirstDue("billing@1")));
+                        () -> messageQueries.count("billing@1", MessageState.UNFINISHED)),
+                query("countWaitingSince of many", ONE_COUNT, () -> resultQueries.countWaitingSince("billing@1", now)),
+                query("countWaitingSince of few", 2_000, () -> resultQueries.countWaitingSince("small@1", now)),
+                query("countFailures", 35_000, messageQueries::countFailures),
+                query("findLastFailures", 2_000, () -> messageQueries.findLastFailures("billing@1")),
+                query("findLastSuccess", 100, () -> resultQueries.findLastSuccess("billing@1")),
+                query("findFailuresAfter", 5_000, () -> resultQueries.findFailuresAfter("stock@1", Instant.EPOCH, 5)),
+                query("findOverdue without order", 5_000, () -> messageQueries.findOverdue("billing@1", now)),
+                query("findOverdue with order", 5_000, () -> messageQueries.findOverdue("stock@1", now)),
+                query("findFirstDue", 2_000, () -> messageQueries.findFirstDue("billing@1")));
     }
 
     private static Stream<DynamicTest> updates() {

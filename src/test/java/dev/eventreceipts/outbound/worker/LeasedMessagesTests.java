@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class LeasedMessagesTests {
 
     private Instant now = Instant.EPOCH;
-    private final LeasedMessages messages = new LeasedMessages(() -> now);
+    private final LeasedMessages leasedMessages = new LeasedMessages(() -> now);
 
     private static final class EmptyMessage extends OutboxMessage {
 
@@ -30,46 +30,46 @@ class LeasedMessagesTests {
     void leaseThatWasUnderWayWhenTheCircuitBreakerOpenedIsNotSent() {
         Instant plannedAt = now;
         now = now.plusMillis(1);
-        messages.revokeReady();
+        leasedMessages.revokeReady();
         List<OutboxMessage> late = List.of(new EmptyMessage());
 
-        messages.addReady(late, plannedAt);
+        leasedMessages.addReady(late, plannedAt);
 
-        assertThat(messages.takeBatch(1)).isEmpty();
-        assertThat(messages.drainUnsent()).isEqualTo(late);
+        assertThat(leasedMessages.takeBatch(1)).isEmpty();
+        assertThat(leasedMessages.drainUnsent()).isEqualTo(late);
     }
 
     @Test
     void probeIsSentAfterTheCircuitBreakerHasOpened() {
-        messages.revokeReady();
+        leasedMessages.revokeReady();
         now = now.plusSeconds(1);
         List<OutboxMessage> probe = List.of(new EmptyMessage());
 
-        messages.addReady(probe, now);
+        leasedMessages.addReady(probe, now);
 
-        assertThat(messages.takeBatch(1)).isEqualTo(probe);
+        assertThat(leasedMessages.takeBatch(1)).isEqualTo(probe);
     }
 
     @Test
     void refillDoesNotExtendTheWaitOfEarlierMessages() {
-        messages.addReady(List.of(new EmptyMessage()), now);
+        leasedMessages.addReady(List.of(new EmptyMessage()), now);
         now = now.plusMillis(900);
-        messages.addReady(List.of(new EmptyMessage()), now);
+        leasedMessages.addReady(List.of(new EmptyMessage()), now);
 
         now = now.plusMillis(200);
 
-        assertThat(messages.takeBatch(1)).isEmpty();
-        assertThat(messages.drainUnsent()).hasSize(2);
+        assertThat(leasedMessages.takeBatch(1)).isEmpty();
+        assertThat(leasedMessages.drainUnsent()).hasSize(2);
     }
 
     @Test
     void stopEndsTheSendingOfAllLeases() {
-        messages.addReady(List.of(new EmptyMessage()), now);
-        messages.close();
-        messages.addReady(List.of(new EmptyMessage()), now);
+        leasedMessages.addReady(List.of(new EmptyMessage()), now);
+        leasedMessages.close();
+        leasedMessages.addReady(List.of(new EmptyMessage()), now);
 
-        assertThat(messages.wantsMore()).isFalse();
-        assertThat(messages.takeBatch(1)).isEmpty();
-        assertThat(messages.drainUnsent()).hasSize(2);
+        assertThat(leasedMessages.wantsMore()).isFalse();
+        assertThat(leasedMessages.takeBatch(1)).isEmpty();
+        assertThat(leasedMessages.drainUnsent()).hasSize(2);
     }
 }
