@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stacked bars over time. A color has one meaning in all charts, and only failed attempts are red.
@@ -72,6 +73,20 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
         /** A CSS class. */
         public String style() {
             return style;
+        }
+
+        /**
+         * Chooses the link of this layer's segments. Duplicates and requests that were turned away have left no events,
+         * and have no link.
+         */
+        public @Nullable String link(String events, String delivered, @Nullable String failures) {
+            return switch (this) {
+                case ACCEPTED, ACCEPTED_BY_CONSUMER -> events;
+                case REJECTED, REJECTED_BY_CONSUMER, UNHANDLED, FILTERED -> events + "&outcome=" + label;
+                case DELIVERED -> delivered;
+                case POSTPONED_ATTEMPT, FAILED_ATTEMPT -> failures;
+                case DUPLICATE, UNAUTHORIZED, UNAVAILABLE, DELAY -> null;
+            };
         }
 
         private long[] select(List<Sum> sums, Axis axis) {

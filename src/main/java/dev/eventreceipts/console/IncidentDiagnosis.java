@@ -69,7 +69,7 @@ class IncidentDiagnosis {
         model.addAttribute("cause", cause)
                 .addAttribute("group", group)
                 .addAttribute("filter", cause.wholeIncident())
-                .addAttribute("byProducer", group.fixedBy().equals("producer"))
+                .addAttribute("byProducer", group.fixedBy().isProducer())
                 .addAttribute("contract", contract)
                 .addAttribute("isFixed", isFixed);
         if (newest.isEmpty()) { // A replay has just closed the last open rejection.
@@ -77,7 +77,7 @@ class IncidentDiagnosis {
         }
         model.addAttribute("newest", newest.get(0))
                 .addAttribute("why", newest.get(0).firstViolation());
-        boolean isConflict = cause.reason().equals(Reason.IDENTITY_CONFLICT.code());
+        boolean isConflict = group.reasonType().isConflict();
         if (isFixed) {
             model.addAttribute("forecast", diagnosis.forecast(sampler.oldest(cause)));
             return;

@@ -72,7 +72,16 @@ class ProducerPages {
      * @param url only its path if the host is not known; empty if the producer sends only through a broker
      * @param source a source that the producer may use
      */
-    record Setup(@Nullable String name, String url, String source, FirstEvent firstEvent) {}
+    record Setup(@Nullable String name, String url, String source, FirstEvent firstEvent) {
+
+        public boolean isTopic() {
+            return firstEvent == FirstEvent.TOPIC;
+        }
+
+        public boolean needsToken() {
+            return firstEvent == FirstEvent.CURL_WITH_TOKEN;
+        }
+    }
 
     /** @param name null for the event types of all producers, also of those that are no longer configured */
     @GetMapping("/console/producer")

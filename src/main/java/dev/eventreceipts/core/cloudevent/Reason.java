@@ -60,6 +60,30 @@ public enum Reason {
         return matcher.matches() && matcher.groupCount() > 0 ? matcher.group(1) : "";
     }
 
+    public boolean isAboutVersion() {
+        return this == SCHEMA_VERSION_NOT_ACCEPTED || this == DATASCHEMA_MISMATCH;
+    }
+
+    public boolean isMissingField() {
+        return this == MISSING_DATA_FIELD;
+    }
+
+    public boolean isInvalidField() {
+        return this == INVALID_DATA_FIELD;
+    }
+
+    public boolean isTooLarge() {
+        return this == EVENT_TOO_LARGE;
+    }
+
+    public boolean isUnknownType() {
+        return this == TYPE_NOT_IN_CONTRACT;
+    }
+
+    public boolean isConflict() {
+        return this == IDENTITY_CONFLICT;
+    }
+
     /** The code of a reason that has no placeholder, such as {@code malformed-event}. */
     public String code() {
         return code;

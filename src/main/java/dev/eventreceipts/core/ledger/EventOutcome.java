@@ -66,6 +66,22 @@ public enum EventOutcome {
         return values()[names.indexOf(text)];
     }
 
+    public boolean isDelivered() {
+        return this == DELIVERED;
+    }
+
+    public boolean isFailed() {
+        return this == FAILED;
+    }
+
+    public boolean isRetrying() {
+        return this == RETRYING;
+    }
+
+    public boolean isRejected() {
+        return this == REJECTED;
+    }
+
     /** Whether events with this outcome have a rejection instead of a receipt. */
     public boolean isOfRejections() {
         return this == REJECTED || this == UNHANDLED;

@@ -190,12 +190,28 @@ public class Rejection implements Sized {
         return resolution;
     }
 
+    public Reason reasonType() {
+        return Reason.fromCode(reason);
+    }
+
+    public boolean isOpen() {
+        return resolution == Resolution.OPEN;
+    }
+
+    public boolean isDismissed() {
+        return resolution == Resolution.DISMISSED;
+    }
+
+    public boolean isResolved() {
+        return resolution == Resolution.RESOLVED;
+    }
+
     /**
      * Whether this rejection is open only because no consumer subscribed to the provider's event type when the event
      * arrived. See {@link UnhandledTypePolicy}.
      */
     public boolean isUnhandled() {
-        return unhandled && resolution == Resolution.OPEN;
+        return unhandled && isOpen();
     }
 
     /** The ids of the receipts that were recorded for the input later, and so resolved this rejection. */

@@ -91,7 +91,7 @@ public class RejectionGroupService implements IncidentDetector {
     @Schema(name = "RejectionGroup")
     public record Group(
             String title,
-            String fixedBy,
+            @Schema(implementation = String.class) FixedBy fixedBy,
             @Nullable String consumer,
             String reason,
             @Nullable String type,
@@ -99,7 +99,12 @@ public class RejectionGroupService implements IncidentDetector {
             @Nullable String producer,
             long count,
             Instant firstSeenAt,
-            Instant lastSeenAt) {}
+            Instant lastSeenAt) {
+
+        public Reason reasonType() {
+            return Reason.fromCode(reason);
+        }
+    }
 
     /**
      * The totals of the open rejections.
@@ -341,21 +346,8 @@ public class RejectionGroupService implements IncidentDetector {
         };
     }
 
-    /**
-     * Tells who can fix a rejection: the {@code contract}, the {@code configuration} or the {@code producer}. The
-     * attributes of a webhook come from the provider definition, so mistakes in them are fixed in the configuration. A
-     * provider does not change its payloads on request, so for mistakes in a payload the contract has to change.
-     */
-    public String fixedBy(String reason, @Nullable String producer) {
-        return switch (Reason.fromCode(reason)) {
-            case SCHEMA_VERSION_NOT_ACCEPTED, TYPE_NOT_IN_CONTRACT, DATASCHEMA_MISMATCH -> "contract";
-            case SOURCE_OUTSIDE_BOUNDARY, EVENT_TOO_LARGE -> "configuration";
-            case MISSING_ATTRIBUTE, INVALID_ATTRIBUTE, IDENTITY_CONFLICT ->
-                isProvider(producer) ? "configuration" : "producer";
-            case MISSING_DATA_FIELD, INVALID_DATA_FIELD, MISSING_KEY, DATA_VIOLATES_SCHEMA ->
-                isProvider(producer) ? "contract" : "producer";
-            default -> "producer";
-        };
+    public FixedBy fixedBy(String reason, @Nullable String producer) {
+        return FixedBy.of(Reason.fromCode(reason), isProvider(producer));
     }
 
     /** Whether a producer sends a provider's webhooks instead of CloudEvents. */

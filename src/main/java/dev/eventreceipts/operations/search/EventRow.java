@@ -5,7 +5,6 @@ import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.rejection.Rejection;
-import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.support.query.Position;
 import java.util.Comparator;
 import java.util.Objects;
@@ -33,7 +32,7 @@ public record EventRow(
 
     /** Whether this is a rejection that has been resolved or dismissed. */
     public boolean isClosed() {
-        return rejection != null && rejection.resolution() != Resolution.OPEN;
+        return rejection != null && !rejection.isOpen();
     }
 
     /** Returns the receipt or the rejection that represents this row in a JSON export. */

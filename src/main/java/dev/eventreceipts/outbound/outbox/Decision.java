@@ -34,6 +34,14 @@ public enum Decision {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    public boolean isResend() {
+        return this == RESEND;
+    }
+
+    public boolean isDismissal() {
+        return this == DISMISS;
+    }
+
     /** Whether the message is sent afterwards. */
     public boolean needsTarget() {
         return state == MessageState.PENDING;

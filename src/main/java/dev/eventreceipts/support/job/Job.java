@@ -43,6 +43,14 @@ public class Job {
         CANCELLED,
         FAILED;
 
+        public boolean isRunning() {
+            return this == RUNNING;
+        }
+
+        public boolean isPaused() {
+            return this == PAUSED;
+        }
+
         @JsonValue
         public String text() {
             return name().toLowerCase(Locale.ROOT);
