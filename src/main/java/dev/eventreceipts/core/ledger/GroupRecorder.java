@@ -71,16 +71,11 @@ final class GroupRecorder {
                 .filter(Candidate.Valid.class::isInstance)
                 .map(Candidate.Valid.class::cast)
                 .toList();
-        KnownReceipts known = new KnownReceipts(events);
-        boolean areAllValid = events.size() == group.size();
-        if (areAllValid && events.stream().allMatch(Candidate.Valid::isAcceptedByOnlyConsumer)) {
-            insertWithoutSearch(events, known);
-        } else {
-            findExisting(group, events, known);
-        }
+        boolean isFastPath =
+                events.size() == group.size() && events.stream().allMatch(Candidate.Valid::isAcceptedByOnlyConsumer);
+        KnownReceipts known = isFastPath ? insertWithoutSearch(events) : findExisting(group, events);
         // Inserts the receipts that are still missing. After the fast path, there are usually none.
-        inserter.insertOrFind(proposeWithMessages(events, known), known);
-        return known;
+        return inserter.insertOrFind(proposeWithMessages(events, known), known);
     }
 
     /**
@@ -88,29 +83,30 @@ final class GroupRecorder {
      * event is a first delivery to a single consumer, the insert is normally the only statement. If any of the events
      * has a tombstone, nothing is inserted here, and the caller inserts the receipts of the other events.
      */
-    private void insertWithoutSearch(List<Candidate.Valid> events, KnownReceipts known) {
-        Map<UUID, NewReceipt> proposed = proposeWithMessages(events, known);
-        inserter.tryInsert(
+    private KnownReceipts insertWithoutSearch(List<Candidate.Valid> events) {
+        KnownReceipts none = new KnownReceipts(events);
+        Map<UUID, NewReceipt> proposed = proposeWithMessages(events, none);
+        List<KnownReceipt> inserted = inserter.tryInsert(
                 proposed.values(),
-                events.stream().flatMap(event -> event.tombstoneIds().stream()).toList(),
-                known);
-        proposed.keySet().removeIf(known::exists);
-        if (!proposed.isEmpty()) {
-            findExisting(events, events, known);
-            receiptTable.forEach(writer, proposed.keySet(), known::add);
-        }
+                events.stream().flatMap(event -> event.tombstoneIds().stream()).toList());
+        KnownReceipts known = inserted.size() == proposed.size() ? none : findExisting(events, events);
+        inserted.forEach(known::add);
+        receiptTable.forEach(writer, known.missingAmong(proposed.keySet()), known::add);
+        return known;
     }
 
     /**
      * Loads tombstones and existing receipts. If the only consumer of an event accepts it, its receipt is loaded later,
      * and only if inserting a new one fails.
      */
-    private void findExisting(List<? extends Candidate> group, List<Candidate.Valid> events, KnownReceipts known) {
+    private KnownReceipts findExisting(List<? extends Candidate> group, List<Candidate.Valid> events) {
+        KnownReceipts known = new KnownReceipts(events);
         receiptTable.findErased(writer, group, Candidate::tombstoneIds).forEach(known::addErased);
         List<Candidate.Valid> searched = events.stream()
                 .filter(event -> !event.isAcceptedByOnlyConsumer() || known.isErased(event))
                 .toList();
         receiptTable.forEachOfEvents(writer, searched, known::add);
+        return known;
     }
 
     private Map<UUID, NewReceipt> proposeWithMessages(List<Candidate.Valid> events, KnownReceipts known) {

@@ -44,6 +44,16 @@ final class KnownReceipts {
         this.events = events.stream().collect(Collectors.groupingBy(event -> Ids.lowest(event.contentId())));
     }
 
+    KnownReceipts copy() {
+        KnownReceipts copy =
+                new KnownReceipts(events.values().stream().flatMap(List::stream).toList());
+        copy.ids.addAll(ids);
+        copy.receipts.putAll(receipts);
+        copy.duplicates.putAll(duplicates);
+        copy.erased.addAll(erased);
+        return copy;
+    }
+
     /**
      * Marks a candidate as erased, which makes it a duplicate of every receipt of its event. Call this before adding
      * those receipts.
@@ -78,6 +88,11 @@ final class KnownReceipts {
 
     boolean exists(UUID receiptId) {
         return ids.contains(receiptId);
+    }
+
+    /** Those of the ids for which no receipt is known to exist. */
+    List<UUID> missingAmong(Set<UUID> receiptIds) {
+        return receiptIds.stream().filter(id -> !exists(id)).toList();
     }
 
     /** Returns null if there is no such receipt, or if no event of the group matches it. */

@@ -103,41 +103,47 @@ final class ReceiptInserter {
     /**
      * Inserts each proposed receipt, or loads the existing receipt with the same id. It tries again if retention has
      * removed the existing receipt between the insert and the query.
+     *
+     * @return the receipts that were known before, and the new or existing receipt for each proposal
      */
-    void insertOrFind(Map<UUID, NewReceipt> proposed, KnownReceipts known) {
-        for (int round = 0; !proposed.isEmpty(); round++) {
+    KnownReceipts insertOrFind(Map<UUID, NewReceipt> proposed, KnownReceipts before) {
+        KnownReceipts known = before.copy();
+        for (int round = 0; !known.missingAmong(proposed.keySet()).isEmpty(); round++) {
             if (round == MAX_ROUNDS) {
                 throw new ConcurrencyFailureException("A receipt can neither be inserted nor found");
             }
-            tryInsert(proposed.values(), List.of(), known);
-            proposed.keySet().removeIf(known::exists);
-            receiptTable.forEach(writer, proposed.keySet(), known::add);
-            proposed.keySet().removeIf(known::exists);
+            List<NewReceipt> missing = known.missingAmong(proposed.keySet()).stream()
+                    .map(proposed::get)
+                    .toList();
+            tryInsert(missing, List.of()).forEach(known::add);
+            receiptTable.forEach(writer, known.missingAmong(proposed.keySet()), known::add);
         }
+        return known;
     }
 
     /**
-     * Inserts those of the receipts that do not exist yet, and adds them to {@code known}.
+     * Inserts those of the receipts that do not exist yet, and returns them.
      *
      * @param tombstoneIds nothing is inserted if any of these tombstones exists
      */
-    void tryInsert(Collection<NewReceipt> proposed, List<UUID> tombstoneIds, KnownReceipts known) {
+    List<KnownReceipt> tryInsert(Collection<NewReceipt> proposed, List<UUID> tombstoneIds) {
         Map<UUID, ReceiptKind> actualKinds = new HashMap<>();
         proposed.forEach(receipt -> actualKinds.put(receipt.id(), receipt.kind(now)));
         Map<UUID, RegisteredKind> kinds = trafficCounter.register(writer, actualKinds, now);
 
         Set<UUID> newIds = receiptTable.insertWithEventsAndMessages(writer, proposed, kinds, tombstoneIds);
 
-        for (NewReceipt receipt : proposed) {
-            if (newIds.contains(receipt.id())) {
-                noteAsNew(receipt, Objects.requireNonNull(kinds.get(receipt.id())));
-                known.add(receipt.asRecorded());
-            }
-        }
+        List<NewReceipt> won = proposed.stream()
+                .filter(receipt -> newIds.contains(receipt.id()))
+                .toList();
+        noteAsNew(won, kinds);
+        return won.stream().map(NewReceipt::asRecorded).toList();
     }
 
-    void noteAsNew(NewReceipt receipt, RegisteredKind kind) {
-        inserted.put(receipt.id(), new Inserted(receipt.candidate(), kind));
+    /** @param kinds by receipt id */
+    void noteAsNew(List<NewReceipt> receipts, Map<UUID, RegisteredKind> kinds) {
+        receipts.forEach(receipt -> inserted.put(
+                receipt.id(), new Inserted(receipt.candidate(), Objects.requireNonNull(kinds.get(receipt.id())))));
     }
 
     /** The event that has inserted this receipt; null if the receipt is not new. */

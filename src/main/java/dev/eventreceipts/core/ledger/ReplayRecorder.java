@@ -40,9 +40,11 @@ final class ReplayRecorder {
         receiptTable.lockEventRows(
                 writer,
                 withConsumers(events).stream().map(Candidate.Valid::contentId).toList());
-        KnownReceipts known = findExisting(events);
-        inserter.insertOrFind(proposeMissing(events, known), known);
-        replaceFiltered(proposeReplacements(events, known), known);
+        KnownReceipts existing = findExisting(events);
+        KnownReceipts known = inserter.insertOrFind(proposeMissing(events, existing), existing);
+        Map<UUID, NewReceipt> replacements = proposeReplacements(events, known);
+        replaceFiltered(replacements, known);
+        receiptTable.forEach(writer, replacements.keySet(), known::add);
 
         ResultResolver resolver = ResultResolver.forReplay(known, inserter::firstDeliveryOf);
         return events.stream().map(resolver::decide).toList();
@@ -134,10 +136,9 @@ final class ReplayRecorder {
                     receipt.kind(old.dataRemoved() ? now : old.view().recordedAt()));
         }
         Map<UUID, RegisteredKind> kinds = trafficCounter.register(writer, actualKinds, now);
-        won.forEach(receipt -> inserter.noteAsNew(receipt, Objects.requireNonNull(kinds.get(receipt.id()))));
+        inserter.noteAsNew(won, kinds);
         trafficCounter.uncount(writer, locked.stream().map(Filtered::kind).toList());
         receiptTable.replaceFiltered(writer, won, kinds);
-        receiptTable.forEach(writer, proposed.keySet(), known::add);
     }
 
     private static List<Candidate.Valid> withConsumers(List<Candidate.Valid> events) {
