@@ -37,7 +37,7 @@ public class MissedEventService implements IncidentDetector {
     private static final Duration RECORDING_TIME = Duration.ofSeconds(10);
 
     private final ContractRegistry contracts;
-    private final ReplayJobKind steps;
+    private final ReplayPreviewService previews;
     private final ReplayService replays;
     private final GapCountTable gapCounts;
     private final DatabaseClock clock;
@@ -69,12 +69,12 @@ public class MissedEventService implements IncidentDetector {
 
     MissedEventService(
             ContractRegistry contracts,
-            ReplayJobKind steps,
+            ReplayPreviewService previews,
             ReplayService replays,
             GapCountTable gapCounts,
             DatabaseClock clock) {
         this.contracts = contracts;
-        this.steps = steps;
+        this.previews = previews;
         this.replays = replays;
         this.gapCounts = gapCounts;
         this.clock = clock;
@@ -131,7 +131,7 @@ public class MissedEventService implements IncidentDetector {
     }
 
     private Count count(SubscriptionGap gap, List<ReplayJob> finished) {
-        ReplayPreview preview = steps.preview(periodOf(gap), COUNTING_TIME, item -> isMissed(item, gap));
+        ReplayPreview preview = previews.preview(periodOf(gap), COUNTING_TIME, item -> isMissed(item, gap));
         if (preview.total() == 0 && finished.stream().anyMatch(replay -> covers(replay, gap))) {
             return Count.NOTHING_MISSING; // Also if the period is too long to be counted completely.
         }

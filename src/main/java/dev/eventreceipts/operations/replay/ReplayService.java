@@ -36,7 +36,8 @@ public class ReplayService {
     private static final Logger log = LoggerFactory.getLogger(ReplayService.class);
 
     private final JobService jobs;
-    private final ReplayJobKind steps;
+    private final ReplayJobKind jobKind;
+    private final ReplayPreviewService previews;
     private final RejectionQueries rejectionQueries;
     private final StoredEventReader eventReader;
     private final ContractRegistry contracts;
@@ -46,7 +47,8 @@ public class ReplayService {
 
     ReplayService(
             JobService jobs,
-            ReplayJobKind steps,
+            ReplayJobKind jobKind,
+            ReplayPreviewService previews,
             RejectionQueries rejectionQueries,
             StoredEventReader eventReader,
             ContractRegistry contracts,
@@ -54,7 +56,8 @@ public class ReplayService {
             TransactionTemplate transactions,
             DatabaseClock clock) {
         this.jobs = jobs;
-        this.steps = steps;
+        this.jobKind = jobKind;
+        this.previews = previews;
         this.rejectionQueries = rejectionQueries;
         this.eventReader = eventReader;
         this.contracts = contracts;
@@ -71,7 +74,7 @@ public class ReplayService {
         if (change.endsGap() || eventReader.isEmpty()) { // MissedEventService reports a gap with its period.
             return;
         }
-        String warning = steps.warningFor(change.consumer());
+        String warning = previews.warningFor(change.consumer());
         if (warning != null) {
             log.warn("The consumer {} is new, or its types, from or when have changed. {}", change.consumer(), warning);
         } else {
@@ -107,7 +110,7 @@ public class ReplayService {
                     "The contract files are not valid, so the replay would use the previous contracts. Correct them first: "
                             + problem);
         });
-        return steps.preview(filter);
+        return previews.preview(filter);
     }
 
     /**
@@ -118,7 +121,7 @@ public class ReplayService {
      */
     public ReplayJob start(Selection selection, int rate, String operator, @Nullable String reason) {
         long total = preview(selection).total();
-        var request = new JobRequest<>(steps, selection, operator, reason);
+        var request = new JobRequest<>(jobKind, selection, operator, reason);
         return transactions.execute(status -> {
             ReplayJob replay = toReplay(jobs.enqueue(request, total, rate));
             audit.addWithId(replay.id(), operator, "replay-start", replay.path(), reason, "running");
@@ -133,7 +136,7 @@ public class ReplayService {
      */
     public ReplayJob changeState(UUID id, Job.State to, String operator, @Nullable String reason) {
         return transactions.execute(status -> {
-            Job job = jobs.findAndLock(steps, id).orElseThrow(() -> ProblemException.notFound("replay"));
+            Job job = jobs.findAndLock(jobKind, id).orElseThrow(() -> ProblemException.notFound("replay"));
             ProblemType.REPLAY_ENDED.throwIf(job.hasEnded(), "Start a new replay.");
             job.changeState(to, clock.instant());
             ReplayJob replay = toReplay(job);
@@ -143,20 +146,20 @@ public class ReplayService {
     }
 
     public Optional<ReplayJob> find(UUID id) {
-        return jobs.find(steps, id)
-                .filter(job -> job.hasOnlyKnownParameters(steps))
+        return jobs.find(jobKind, id)
+                .filter(job -> job.hasOnlyKnownParameters(jobKind))
                 .map(this::toReplay);
     }
 
     /** The latest fifty replays, newest first. */
     public List<ReplayJob> findLatest() {
-        return jobs.findLatest(steps, LATEST).stream()
-                .filter(job -> job.hasOnlyKnownParameters(steps))
+        return jobs.findLatest(jobKind, LATEST).stream()
+                .filter(job -> job.hasOnlyKnownParameters(jobKind))
                 .map(this::toReplay)
                 .toList();
     }
 
     private ReplayJob toReplay(Job job) {
-        return ReplayJob.from(job, job.selection(steps));
+        return ReplayJob.from(job, job.selection(jobKind));
     }
 }

@@ -150,13 +150,13 @@ class EventReplayIntegrationTests {
         }
 
         @Test
-        void countThatHasStoppedIsALowerBound(@ReceiverBean ReplayJobKind steps) {
+        void countThatHasStoppedIsALowerBound(@ReceiverBean ReplayPreviewService previews) {
             String large = ReceiverClient.data(1, "x".repeat(60_000));
             IntStream.range(0, 12).forEach(i -> deliver("e" + i, "order.late", large));
             declare("invoices", "types: [order.late]");
 
-            ReplayPreview stopped =
-                    steps.preview(new Selection.EventFilter("invoices", source, null, null, null, null), Duration.ZERO);
+            ReplayPreview stopped = previews.preview(
+                    new Selection.EventFilter("invoices", source, null, null, null, null), Duration.ZERO);
 
             assertThat(stopped.complete()).isFalse();
             assertThat(stopped.total()).isLessThan(12);

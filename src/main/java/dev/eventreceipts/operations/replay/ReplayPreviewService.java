@@ -1,0 +1,107 @@
+package dev.eventreceipts.operations.replay;
+
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.revision.SubscriptionGap;
+import dev.eventreceipts.operations.replay.EventReplayer.Item;
+import dev.eventreceipts.operations.replay.Selection.EventFilter;
+import dev.eventreceipts.operations.replay.StoredEventReader.MergedPage;
+import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.host.Deadline;
+import dev.eventreceipts.support.query.Paging;
+import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Service;
+
+/** Predicts what a replay of stored events would do. */
+@Service
+class ReplayPreviewService {
+
+    private static final Duration COUNTING_TIME = Duration.ofSeconds(2);
+
+    private final StoredEventReader eventReader;
+    private final EventReplayer eventReplayer;
+    private final ContractRegistry contracts;
+    private final DatabaseClock clock;
+
+    ReplayPreviewService(
+            StoredEventReader eventReader,
+            EventReplayer eventReplayer,
+            ContractRegistry contracts,
+            DatabaseClock clock) {
+        this.eventReader = eventReader;
+        this.eventReplayer = eventReplayer;
+        this.contracts = contracts;
+        this.clock = clock;
+    }
+
+    /**
+     * Predicts the results of a replay without writing anything.
+     *
+     * @throws ProblemException with 400 if no contract declares the consumer
+     */
+    ReplayPreview preview(EventFilter filter) {
+        return preview(filter.before(clock.instant()), COUNTING_TIME);
+    }
+
+    ReplayPreview preview(EventFilter filter, Duration timeLimit) {
+        return preview(filter, timeLimit, item -> true);
+    }
+
+    ReplayPreview preview(EventFilter filter, Duration timeLimit, Predicate<Item> isCounted) {
+        Contracts snapshot = contracts.fresh();
+        ConsumerContract consumer = snapshot.find(filter.consumer())
+                .orElseThrow(() -> new ProblemException(
+                        ProblemType.INVALID_PARAMETER, "consumer must be the id of an active contract."));
+        Deadline deadline = Deadline.after(timeLimit);
+        Set<UUID> counted = new HashSet<>();
+        Map<String, Long> results = new TreeMap<>();
+        List<SubscriptionGap> gaps = contracts.findGaps(consumer.id());
+        Set<String> handlers = new TreeSet<>();
+        Instant oldest = null;
+        String cursor = null;
+        do {
+            MergedPage page = eventReader.read(filter, consumer, new Paging(Paging.MAX_LIMIT, cursor));
+            List<Item> items = eventReplayer.findUnprocessed(page, consumer, snapshot).stream()
+                    .filter(isCounted)
+                    .toList();
+            handlers.addAll(eventReplayer.findHandlers(items, gaps));
+            for (Item item : items) {
+                if (counted.isEmpty()) {
+                    oldest = item.event().arrivedAt();
+                }
+                if (counted.add(item.countingKey())) {
+                    results.merge(item.label(), 1L, Long::sum);
+                }
+            }
+            cursor = page.next();
+        } while (cursor != null && !deadline.hasPassed());
+        String warning = Stream.of(
+                        ReplayWarnings.ofHandlers(consumer.id(), handlers, cursor == null || gaps.isEmpty()),
+                        warningFor(consumer.id()))
+                .filter(Objects::nonNull)
+                .collect(Collectors.joining(" "));
+        return new ReplayPreview(counted.size(), cursor == null, results, oldest, warning.isEmpty() ? null : warning);
+    }
+
+    /** See {@link ReplayWarnings#ofPredecessors}. */
+    @Nullable
+    String warningFor(String consumer) {
+        return ReplayWarnings.ofPredecessors(consumer, contracts.findPredecessors(consumer, clock.instant()));
+    }
+}
