@@ -121,7 +121,9 @@ public record ReceiptFilter(
      * The conditions of all filters but {@code from} and {@code to}, which the search applies itself.
      *
      * <p>To add a filter, add a component and its condition here. The console's list of events has the same filters and
-     * also shows rejections, so add a condition for rejections to {@link EventSearch} as well.
+     * also shows rejections, so add a condition for rejections to {@link EventSearch} as well. {@link ReceiptSearch}
+     * looks up {@code id} and {@code subject} exactly before it applies these conditions. If you let one of them match
+     * more, such as a prefix, change that lookup too, or the pages will be empty.
      */
     Specification<StoredReceipt> conditionsWithoutTimes() {
         return Specification.allOf(
