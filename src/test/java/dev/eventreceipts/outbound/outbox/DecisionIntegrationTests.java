@@ -1,5 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
+import static dev.eventreceipts.outbound.outbox.ScriptedTargets.SUCCEED;
+import static dev.eventreceipts.outbound.outbox.ScriptedTargets.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -65,7 +67,7 @@ class DecisionIntegrationTests {
         @Test
         void messageThatMovesDuringTheSearchIsListed(@ReceiverBean MessageSearch messageSearch) {
             removeMessages("mail");
-            String message = deliverUntil("uncertain", "mail", "500");
+            String message = deliverUntil("uncertain", "mail", status(500));
 
             Response page = getWhileMoving(
                     "/messages?consumer=mail@1", messageSearch, "messageQueries", message, "state = 'failed'");
@@ -75,7 +77,7 @@ class DecisionIntegrationTests {
 
         @Test
         void receiptWhoseMessageMovesDuringTheSearchIsListed(@ReceiverBean ReceiptSearch receiptSearch) {
-            String message = deliverUntil("uncertain", "mail", "500");
+            String message = deliverUntil("uncertain", "mail", status(500));
             leaveBehind(message, "state = 'pending', due_at = current_timestamp + interval '1' hour");
             // A consumer with few receipts is searched without the states of its messages.
             String addTraffic = "update event_receipts_traffic set events = events + ? where consumer = 'mail@1'";
@@ -114,7 +116,7 @@ class DecisionIntegrationTests {
         @Test
         void deliveredEventIsSentAgainAfterAWarningWithANewKey() throws IOException {
             String id = ReceiverClient.newId();
-            String message = awaitOutcome(deliver(id, "billing", "200-500-200"), "delivered")
+            String message = awaitOutcome(deliver(id, "billing", SUCCEED, status(500), SUCCEED), "delivered")
                     .at("/id");
             assertThat(decide(message, "retry").at("/detail")).contains("use resend");
             assertThat(decide(message, "resend").at("/detail")).contains("new Idempotency-Key", "processAgain");
@@ -123,11 +125,11 @@ class DecisionIntegrationTests {
             awaitOutcome(message, "delivered");
             HtmlPage warning = press(open("/console/receipts/" + message), "Resend to billing@1…");
             assertThat(warning.asNormalizedText()).contains("will process them once more");
-            assertThat(REQUESTS.get(id)).hasSize(3);
+            assertThat(targets.callsOf(id)).hasSize(3);
             assertThat(submit(warning, "Resend 1 event")).contains("resent it to billing");
             awaitOutcome(message, "delivered");
 
-            List<String> keys = REQUESTS.get(id).stream()
+            List<String> keys = targets.callsOf(id).stream()
                     .map(each -> each.headers().get("idempotency-key"))
                     .toList();
             assertThat(keys.get(2)).as("the retry of a resend").isEqualTo(keys.get(1));
@@ -140,9 +142,8 @@ class DecisionIntegrationTests {
         void deliveredEventsAreSentAgainByFilterUnlessTheirDataAreRemoved() throws IOException {
             removeMessages("mail");
             List<String> ids = List.of(ReceiverClient.newId(), ReceiverClient.newId(), ReceiverClient.newId());
-            List<String> messages =
-                    ids.stream().map(id -> deliver(id, "mail", "200")).toList();
-            String uncertain = deliverUntil("uncertain", "mail", "500");
+            List<String> messages = ids.stream().map(id -> deliver(id, "mail")).toList();
+            String uncertain = deliverUntil("uncertain", "mail", status(500));
             messages.forEach(message -> awaitOutcome(message, "delivered"));
             jdbc.update(
                     "update event_receipts_event set data = null, data_removed = true where event_id = ?", ids.get(2));
@@ -160,7 +161,7 @@ class DecisionIntegrationTests {
                     .isEqualTo("{\"changed\":2,\"withoutData\":1}");
             messages.forEach(message -> awaitOutcome(message, "delivered"));
 
-            assertThat(ids).map(id -> REQUESTS.get(id).size()).containsExactly(2, 2, 1);
+            assertThat(ids).map(id -> targets.callsOf(id).size()).containsExactly(2, 2, 1);
             assertThat(readEvent(messages.get(0))).contains("resent it to mail", "“test”");
         }
 
@@ -184,7 +185,7 @@ class DecisionIntegrationTests {
         @Test
         void messageHasTheResultVersionOfItsContractAndItsBulkResendIsAuditedWithTheSelection() throws IOException {
             String id = ReceiverClient.newId();
-            String message = deliver(id, "billing", "200");
+            String message = deliver(id, "billing");
             assertThat(awaitOutcome(message, "delivered").at("/resultVersion")).isEqualTo("1");
             assertThat(readEvent(message)).contains("The last attempt of billing@1 had result version 1.");
             assertThat(receiver.get("/messages?resultVersion=1&id=" + id).items())
@@ -238,7 +239,7 @@ class DecisionIntegrationTests {
         /** If the parameter were ignored, the decision would cover the messages of all consumers. */
         @Test
         void bulkDecisionByTargetIsRejectedAndChangesNothing() {
-            String message = deliverUntil("failed", "billing", "422");
+            String message = deliverUntil("failed", "billing", status(422));
 
             Response response = receiver.postJson("/messages/dismiss?target=x&outcome=failed", "{\"reason\":\"test\"}");
 
@@ -250,7 +251,7 @@ class DecisionIntegrationTests {
         void listingMergesStatesAndGoesOnBehindMessagesThatDoNotMatch() {
             String name = ReceiverClient.newId();
             String consumer = name + "@1";
-            List<String> messages = deliverMany(3, "billing", "200");
+            List<String> messages = deliverMany(3, "billing");
             for (int i = 0; i < 3; i++) {
                 awaitOutcome(messages.get(i), "delivered");
                 jdbc.update(
@@ -286,7 +287,7 @@ class DecisionIntegrationTests {
         @Test
         void personDecidesAboutAnUnknownOutcome() {
             String id = ReceiverClient.newId();
-            String message = deliver(id, "mail", "500-200");
+            String message = deliver(id, "mail", status(500), SUCCEED);
             awaitOutcome(message, "uncertain");
             assertThat(receiver.get("/messages?outcome=uncertain&consumer=mail@1")
                             .text())
@@ -308,10 +309,10 @@ class DecisionIntegrationTests {
 
         @Test
         void backlogCountsWhatNeedsADecisionAndNotWhatWasDelivered() {
-            OutcomeCounts before = reports.find("billing@1").counts();
-            awaitOutcome(deliver(ReceiverClient.newId(), "billing", "200"), "delivered");
-            awaitOutcome(deliver(ReceiverClient.newId(), "billing", "422"), "failed");
-            OutcomeCounts after = reports.find("billing@1").counts();
+            OutcomeCounts before = backlogs.find("billing@1").counts();
+            awaitOutcome(deliver(ReceiverClient.newId(), "billing"), "delivered");
+            awaitOutcome(deliver(ReceiverClient.newId(), "billing", status(422)), "failed");
+            OutcomeCounts after = backlogs.find("billing@1").counts();
             assertThat(after.total().value()).isEqualTo(before.total().value() + 1);
             assertThat(after.failed().value()).isEqualTo(before.failed().value() + 1);
             assertThat(after.onTheWay().value()).isZero();
@@ -319,8 +320,8 @@ class DecisionIntegrationTests {
 
         @Test
         void oneDecisionCoversAllMatchingMessages() {
-            String first = deliver(ReceiverClient.newId(), "billing", "422");
-            String second = deliver(ReceiverClient.newId(), "billing", "422");
+            String first = deliver(ReceiverClient.newId(), "billing", status(422));
+            String second = deliver(ReceiverClient.newId(), "billing", status(422));
             awaitOutcome(first, "failed");
             awaitOutcome(second, "failed");
             Response decided = receiver.postJson(

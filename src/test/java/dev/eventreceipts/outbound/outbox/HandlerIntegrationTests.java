@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import static dev.eventreceipts.outbound.outbox.ScriptedTargets.SUCCEED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +10,8 @@ import dev.eventreceipts.fixtures.OnPostgres;
 import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.outbound.outbox.ScriptedTargets.Gate;
+import dev.eventreceipts.outbound.outbox.ScriptedTargets.Reaction;
 import dev.eventreceipts.outbound.worker.WorkerManager;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,13 +42,22 @@ class HandlerIntegrationTests {
     @OnPostgres
     class OnPostgresTests extends Cases {}
 
+    private static final class UnprintableError extends Error {
+
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public String getMessage() {
+            throw new AssertionError("no message");
+        }
+    }
+
     abstract static class Cases extends AbstractOutboxIntegrationTests {
 
         @Test
         void handlerIsCalledOnceMoreForAResend() {
             String id = ReceiverClient.newId();
-            String message = awaitOutcome(deliver(id, "invoices", "order-1"), "delivered")
-                    .at("/id");
+            String message = awaitOutcome(deliver(id, "invoices"), "delivered").at("/id");
             jdbc.update("delete from invoice where event = ?", id);
 
             resend("/messages/" + message + "/resend");
@@ -58,8 +70,7 @@ class HandlerIntegrationTests {
         @Test
         void attemptsWithoutAResultAreLoggedShownAndWaitLongerEachTime(CapturedOutput log) {
             String id = ReceiverClient.newId();
-            String message = awaitOutcome(deliver(id, "invoices", "order-1"), "delivered")
-                    .at("/id");
+            String message = awaitOutcome(deliver(id, "invoices"), "delivered").at("/id");
             Map<Integer, Duration> delays = Map.of(4, Duration.ofMinutes(2), 5, Duration.ofMinutes(10));
 
             delays.forEach((attempts, delay) -> {
@@ -87,12 +98,12 @@ class HandlerIntegrationTests {
 
         @Test
         void handlerThatHangsDelaysNoDelivery() {
-            String held = ReceiverClient.newId();
-            String message = deliver(held, "invoices", "held");
-            await().until(() -> HELD.containsKey(held));
-            awaitOutcome(deliver(ReceiverClient.newId(), "billing", "200"), "delivered");
-            awaitOutcome(deliver(ReceiverClient.newId(), "invoices", "order-1"), "delivered");
-            release(held);
+            Gate gate = new Gate();
+            String message = deliver(ReceiverClient.newId(), "invoices", gate);
+            gate.awaitCall();
+            awaitOutcome(deliver(ReceiverClient.newId(), "billing"), "delivered");
+            awaitOutcome(deliver(ReceiverClient.newId(), "invoices"), "delivered");
+            gate.open();
             awaitOutcome(message, "delivered");
         }
 
@@ -102,10 +113,12 @@ class HandlerIntegrationTests {
         void messagesLeasedInAdvanceGoBackIfTheHandlerHangsOrTheInstanceStops(
                 boolean stops, @ReceiverBean WorkerManager outbox) {
             removeMessages("invoices");
-            deliverMany(20, "invoices", "quick").forEach(message -> awaitOutcome(message, "delivered"));
+            deliverMany(20, "invoices").forEach(message -> awaitOutcome(message, "delivered"));
             List<String> ids = Stream.generate(ReceiverClient::newId).limit(10).toList();
+            Gate gate = new Gate();
+            ids.forEach(id -> targets.script(id, gate));
             String event = """
-                    {"specversion":"1.0", "id":"%s", "source":"%s", "type":"invoices", "subject":"held", "data":%s}""";
+                    {"specversion":"1.0", "id":"%s", "source":"%s", "type":"invoices", "data":%s}""";
             receiver.post(
                     "/events",
                     Map.of("Content-Type", "application/cloudevents-batch+json"),
@@ -113,13 +126,13 @@ class HandlerIntegrationTests {
                             .map(id -> event.formatted(id, ReceiverClient.SOURCE, ReceiverClient.data(1, "paid")))
                             .toList()
                             .toString());
-            await().until(() -> ids.stream().anyMatch(HELD::containsKey));
+            gate.awaitCall();
 
             var stop = CompletableFuture.runAsync(stops ? outbox::stop : () -> {});
             try {
                 await().until(() -> count("invoices", "state = 'pending' and attempts = 0") >= 6);
             } finally {
-                ids.forEach(AbstractOutboxIntegrationTests::release);
+                gate.open();
                 stop.join();
                 outbox.start();
             }
@@ -131,7 +144,8 @@ class HandlerIntegrationTests {
         @Tag("slow")
         void handlerThatHangsIsRolledBackAndItsEventCanBeDismissed() throws IOException {
             String held = ReceiverClient.newId();
-            String message = deliver(held, "hasty", "held");
+            Gate gate = new Gate();
+            String message = deliver(held, "hasty", gate);
 
             await().untilAsserted(() -> assertThat(receiver.get("/messages/" + message)
                             .body()
@@ -145,7 +159,7 @@ class HandlerIntegrationTests {
                     .containsPattern("hasty\\S*: No answer within 2 s");
             // The handler's row would block this one, or make it a duplicate.
             jdbc.update("insert into invoice values (?)", held);
-            awaitOutcome(deliver(ReceiverClient.newId(), "hasty", "order-1"), "delivered");
+            awaitOutcome(deliver(ReceiverClient.newId(), "hasty"), "delivered");
             leaveBehind(message, "state = 'pending', lease = null, due_at = current_timestamp + interval '1' hour");
             try (WebClient browser = Browsers.withoutScripts()) {
                 HtmlPage page = browser.getPage(receiver.request("/console/receipts/" + message)
@@ -154,25 +168,30 @@ class HandlerIntegrationTests {
                         .toURL());
                 press(page, "Dismiss");
             } finally {
-                release(held);
+                gate.open();
             }
             awaitOutcome(message, "dismissed");
         }
 
         @Test
         void noErrorOrInterruptOfAHandlerStopsItsWorker() {
-            List<String> failed = deliverMany(5, "invoices", "unprintable");
+            List<String> failed = deliverMany(5, "invoices", call -> {
+                throw new UnprintableError();
+            });
             failed.forEach(message -> awaitOutcome(message, "retrying"));
 
-            deliverUntil("delivered", "invoices", "interrupted");
-            deliverUntil("delivered", "invoices", "order-1");
+            deliverUntil("delivered", "invoices", call -> Thread.currentThread().interrupt());
+            deliverUntil("delivered", "invoices");
             removeMessages("invoices");
         }
 
         @Test
         void handlerChangesItsTablesExactlyOnce(CapturedOutput log) {
             String id = ReceiverClient.newId();
-            Response confirmed = awaitOutcome(deliver(id, "invoices", "fail"), "delivered");
+            Reaction fail = call -> {
+                throw new IOException("printing has failed", new IOException("no \0 paper"));
+            };
+            Response confirmed = awaitOutcome(deliver(id, "invoices", fail, SUCCEED), "delivered");
             assertThat(confirmed.at("/attempts")).isEqualTo("2");
             assertThat(confirmed.body().path("history").findValuesAsString("result"))
                     .satisfiesExactly(

@@ -1,6 +1,9 @@
 package dev.eventreceipts.outbound.outbox;
 
 import static dev.eventreceipts.fixtures.AwaitDefaults.PROMPTLY;
+import static dev.eventreceipts.outbound.outbox.ScriptedTargets.SUCCEED;
+import static dev.eventreceipts.outbound.outbox.ScriptedTargets.longError;
+import static dev.eventreceipts.outbound.outbox.ScriptedTargets.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
@@ -20,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.htmlunit.FailingHttpStatusCodeException;
 import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlPage;
@@ -47,7 +51,7 @@ class OutboxConsoleIntegrationTests {
         @Test
         void historyShowsTheStoredOutcomesAndIsNotRedAfterARetry() throws IOException {
             String id = ReceiverClient.newId();
-            String message = deliver(id, "billing", "422-200");
+            String message = deliver(id, "billing", status(422), SUCCEED);
             String page = "/console/event?source=" + ReceiverClient.SOURCE + "&id=" + id;
             jdbc.update(
                     "update event_receipts_outbox set history = replace(history, 'status 422', 'handled') where receipt = ?",
@@ -64,7 +68,7 @@ class OutboxConsoleIntegrationTests {
         @Test
         void failingTargetIsAnIncidentAndEachEventKeepsItsOwnAnswer() throws IOException {
             removeMessages("billing");
-            List<String> messages = deliverMany(12, "billing", "422-wordy");
+            List<String> messages = deliverMany(12, "billing", status(422), longError());
             await().until(() -> count("billing", "state = 'failed'") == 12);
             assertThat(open("/console").asNormalizedText())
                     .containsPattern("Events of billing@1 are failing\\s*The cause: status 422. Events: 12 failed.")
@@ -89,8 +93,8 @@ class OutboxConsoleIntegrationTests {
         void eachCauseHasAnAnswerOfTheTargetHoweverOldItIs() throws IOException {
             removeMessages("billing");
             String old = ReceiverClient.newId();
-            awaitOutcome(deliver(old, "billing", "wordy"), "failed");
-            deliverMany(5, "billing", "400");
+            awaitOutcome(deliver(old, "billing", longError()), "failed");
+            deliverMany(5, "billing", status(400));
             await().until(() -> count("billing", "state = 'failed'") == 6);
 
             assertThat(open("/console/consumer?id=billing@1").asNormalizedText())
@@ -101,8 +105,8 @@ class OutboxConsoleIntegrationTests {
         @Test
         void consumersThatShareATargetAreDecidedSeparatelyEvenIfOneHasEnded() throws IOException {
             removeMessages("mail");
-            String own = deliverUntil("failed", "mail", "422");
-            String other = deliverUntil("failed", "mail", "422");
+            String own = deliverUntil("failed", "mail", status(422));
+            String other = deliverUntil("failed", "mail", status(422));
             jdbc.update("update event_receipts_receipt set consumer = 'ended@1' where id = ?", UUID.fromString(other));
             leaveBehind(other, "consumer = 'ended@1'");
             HtmlPage page = open("/console/consumer?id=mail@1");
@@ -126,11 +130,11 @@ class OutboxConsoleIntegrationTests {
             "Confirm, uncertain, 500, confirmed, resend, use retry or confirm or dismiss"
         })
         void buttonApiAndAuditLogUseTheSameVerb(
-                String label, String state, String status, String pastTense, String wrongVerb, String advice)
+                String label, String state, int status, String pastTense, String wrongVerb, String advice)
                 throws IOException {
             removeMessages("mail");
             String verb = label.toLowerCase(Locale.ROOT);
-            String message = deliverUntil(state, "mail", status);
+            String message = deliverUntil(state, "mail", status(status));
             HtmlPage page =
                     open(state.equals("delivered") ? "/console/receipts/" + message : "/console/consumer?id=mail@1");
             List<HtmlButton> buttons = page.getByXPath("//button[@name='decision']");
@@ -154,12 +158,13 @@ class OutboxConsoleIntegrationTests {
         @Test
         void retryClosesTheCircuitBreaker() throws IOException {
             removeMessages("serial");
-            deliverMany(5, "serial", "503");
+            var status = new AtomicInteger(503);
+            deliverMany(5, "serial", call -> status(status.get()).to(call));
             await().until(() -> count("serial", "state = 'pending' and result is not null") == 5);
-            assertThat(reports.find("serial@1").circuitBreakerOpen()).isTrue();
+            assertThat(backlogs.find("serial@1").circuitBreakerOpen()).isTrue();
             jdbc.update(
                     "update event_receipts_outbox set due_at = timestamp with time zone '2100-01-01 00:00:00+00', state = 'pending', lease = null where consumer = 'serial@1'");
-            jdbc.update("update event_receipts_event set subject = '200' where type = 'serial'");
+            status.set(200);
             HtmlPage incident = open("/console/consumer?id=serial@1");
             assertThat(incident.asNormalizedText()).contains("next automatic attempt is at 2100-01-01", "5 retrying");
             assertThat(incident.getAnchorByText("Events of serial@1 do not reach serial")
@@ -180,21 +185,21 @@ class OutboxConsoleIntegrationTests {
         @Test
         void openCircuitBreakerIsNotShownOnceNoMessageWaits() throws IOException {
             removeMessages("serial");
-            deliverMany(5, "serial", "503");
-            await().until(() -> reports.find("serial@1").circuitBreakerOpen());
+            deliverMany(5, "serial", status(503));
+            await().until(() -> backlogs.find("serial@1").circuitBreakerOpen());
 
             removeMessages("serial");
 
-            assertThat(reports.find("serial@1").circuitBreakerOpen()).isFalse();
+            assertThat(backlogs.find("serial@1").circuitBreakerOpen()).isFalse();
             assertThat(open("/console").asNormalizedText()).doesNotContain("circuit breaker open");
-            deliverUntil("delivered", "serial", "200");
+            deliverUntil("delivered", "serial");
         }
 
         @Test
         void uncertainEventsOfATargetThatIsNotIdempotentNeedTheirOwnDecision() throws IOException {
             removeMessages("mail");
-            String uncertain = deliverUntil("uncertain", "mail", "500-500-200");
-            String failed = deliverUntil("failed", "mail", "422-200");
+            String uncertain = deliverUntil("uncertain", "mail", status(500), status(500), SUCCEED);
+            String failed = deliverUntil("failed", "mail", status(422), SUCCEED);
             assertThat(submit(open("/console/consumer?id=mail@1&outcome=failed"), "Retry selected"))
                     .contains("applied to 1 event.", "1 uncertain");
             awaitOutcome(failed, "delivered");
@@ -202,7 +207,7 @@ class OutboxConsoleIntegrationTests {
                     .hasSize(1);
 
             HtmlPage incident = open("/console/consumer?id=mail@1");
-            deliverUntil("uncertain", "mail", "500"); // not on the page
+            deliverUntil("uncertain", "mail", status(500)); // not on the page
             assertThat(submit(incident, "Retry 1 uncertain event")).contains("applied to 1 event.");
             assertThat(awaitOutcome(uncertain, "uncertain").body().path("history"))
                     .hasSize(2);
@@ -211,8 +216,8 @@ class OutboxConsoleIntegrationTests {
         @Test
         void uncertainEventsAreDecidedByCauseAndEachKeepsATrace() throws IOException {
             removeMessages("mail");
-            List<String> errors = deliverMany(2, "mail", "500-200");
-            List<String> unanswered = deliverMany(3, "mail", "408-200");
+            List<String> errors = deliverMany(2, "mail", status(500), SUCCEED);
+            List<String> unanswered = deliverMany(3, "mail", status(408), SUCCEED);
             await().until(() -> count("mail", "state = 'uncertain'") == 5);
             HtmlPage incident = open("/console/consumer?id=mail@1");
             assertThat(incident.asNormalizedText())
@@ -234,7 +239,7 @@ class OutboxConsoleIntegrationTests {
             assertThat(submit(open("/console/consumer?id=mail@1"), "Retry 3 uncertain events"))
                     .contains("Retry 3 events?", "process them twice");
             HtmlPage list = incident.getAnchorByText("3 uncertain").click();
-            assertThat(list.asNormalizedText()).contains("408-200");
+            assertThat(list.asNormalizedText()).contains("mail order-104", "status 408");
             list.getElementByName("message").click();
             assertThat(submit(list, "Confirm selected")).contains("applied to 1 event.");
             HtmlPage question = press(open("/console/consumer?id=mail@1"), "Dismiss 2 uncertain events");
@@ -257,12 +262,12 @@ class OutboxConsoleIntegrationTests {
         @Test
         void recoveredTargetAsksForNoDecisionAboutEventsThatAreRetried() throws IOException {
             removeMessages("mail");
-            deliverUntil("uncertain", "mail", "500");
+            deliverUntil("uncertain", "mail", status(500));
             jdbc.update("""
                     update event_receipts_outbox
                     set state = 'pending', due_at = timestamp with time zone '2100-01-01 00:00:00+00'
                     where consumer = 'mail@1'""");
-            deliverUntil("delivered", "mail", "200");
+            deliverUntil("delivered", "mail");
 
             assertThat(open("/console/consumer?id=mail@1").asNormalizedText())
                     .contains("1 retrying", "next automatic attempt")
@@ -273,8 +278,8 @@ class OutboxConsoleIntegrationTests {
         @Test
         void decisionAboutSeveralCausesAsksFirstAndCountsEach() throws IOException {
             removeMessages("mail");
-            deliverUntil("uncertain", "mail", "500");
-            deliverUntil("uncertain", "mail", "408");
+            deliverUntil("uncertain", "mail", status(500));
+            deliverUntil("uncertain", "mail", status(408));
             HtmlPage list = open("/console/consumer?id=mail@1&outcome=uncertain");
             list.getElementByName("all").click();
 
@@ -322,9 +327,9 @@ class OutboxConsoleIntegrationTests {
         @Test
         void decisionNeedsASelectionOrCoversWhatTheFilterSelects() throws IOException {
             removeMessages("mail");
-            deliverUntil("uncertain", "mail", "408");
-            deliverUntil("uncertain", "mail", "408");
-            deliverUntil("uncertain", "mail", "500");
+            deliverUntil("uncertain", "mail", status(408));
+            deliverUntil("uncertain", "mail", status(408));
+            deliverUntil("uncertain", "mail", status(500));
             String filtered = "/console/consumer?id=mail@1&outcome=uncertain&result=status+408";
             HtmlPage unselected = open(filtered);
             assertThatExceptionOfType(FailingHttpStatusCodeException.class)

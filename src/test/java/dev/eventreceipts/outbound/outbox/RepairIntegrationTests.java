@@ -1,6 +1,9 @@
 package dev.eventreceipts.outbound.outbox;
 
 import static dev.eventreceipts.fixtures.AwaitDefaults.PROMPTLY;
+import static dev.eventreceipts.outbound.outbox.ScriptedTargets.SUCCEED;
+import static dev.eventreceipts.outbound.outbox.ScriptedTargets.longError;
+import static dev.eventreceipts.outbound.outbox.ScriptedTargets.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +12,7 @@ import dev.eventreceipts.fixtures.OnH2;
 import dev.eventreceipts.fixtures.OnPostgres;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.outbound.outbox.ScriptedTargets.Reaction;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +53,7 @@ class RepairIntegrationTests {
 
         @Test
         void newestErrorIsShownWithoutItsMiddleAndEqualAttemptsAreFolded() throws IOException {
-            String message = deliverUntil("failed", "billing", "400-wordy");
+            String message = deliverUntil("failed", "billing", status(400), longError());
             for (int i = 0; i < 3; i++) {
                 retry("/messages/" + message + "/retry");
                 awaitOutcome(message, "failed");
@@ -76,7 +80,7 @@ class RepairIntegrationTests {
 
         @Test
         void onlyTheLastTenAttemptsAreStored() throws IOException {
-            String message = deliverUntil("failed", "billing", "422");
+            String message = deliverUntil("failed", "billing", status(422));
             for (int i = 0; i < 10; i++) {
                 retry("/messages/" + message + "/retry");
                 awaitOutcome(message, "failed");
@@ -87,19 +91,21 @@ class RepairIntegrationTests {
 
         @Test
         void exceptionOfAHandlerIsShownWithItsMethodAndItsFrames() throws IOException {
-            String message = deliverUntil("retrying", "invoices", "poison");
+            String message = deliverUntil("retrying", "invoices", call -> {
+                throw new IllegalStateException("never");
+            });
 
             assertThat(readEvent(message))
                     .containsSubsequence(
                             "Retrying in invoices@1",
-                            "IllegalStateException in AbstractOutboxIntegrationTests.Handlers.invoiceHandler",
+                            "IllegalStateException in RepairIntegrationTests.Cases.exceptionOfAHandler",
                             "java.lang.IllegalStateException: never",
-                            "(AbstractOutboxIntegrationTests.java:");
+                            "(RepairIntegrationTests.java:");
         }
 
         @Test
         void retryOnTheEventsPageIsOneClickWithoutAReason(CapturedOutput log) throws IOException {
-            String message = deliverUntil("failed", "mail", "422-200");
+            String message = deliverUntil("failed", "mail", status(422), SUCCEED);
             assertThat(log).contains("to mail: status 422. The event is failed");
 
             open("/console/receipts/" + message)
@@ -112,7 +118,7 @@ class RepairIntegrationTests {
 
         @Test
         void retryOfAnEventThatMayHaveArrivedNeedsAReasonEvenAfterItWasDismissed() throws IOException {
-            String message = deliverUntil("uncertain", "mail", "500-200");
+            String message = deliverUntil("uncertain", "mail", status(500), SUCCEED);
             String path = "/messages/" + message + "/retry";
 
             assertThat(retry(path).at("/detail")).contains("reason is required", "process it twice");
@@ -128,11 +134,12 @@ class RepairIntegrationTests {
 
         @Test
         void incidentNamesTheConsumerCountsAllFailingEventsAndRetriesAllButTheUncertain() throws IOException {
-            List<String> failed =
-                    List.of(deliverUntil("failed", "mail", "422-200"), deliverUntil("failed", "mail", "422-200"));
-            String uncertain = deliverUntil("uncertain", "mail", "500-200");
-            String retrying = deliverUntilRetrying("mail", "400-200");
-            String ofOtherConsumer = deliverUntil("failed", "billing", "422-200");
+            List<String> failed = List.of(
+                    deliverUntil("failed", "mail", status(422), SUCCEED),
+                    deliverUntil("failed", "mail", status(422), SUCCEED));
+            String uncertain = deliverUntil("uncertain", "mail", status(500), SUCCEED);
+            String retrying = deliverUntilRetrying("mail", status(400), SUCCEED);
+            String ofOtherConsumer = deliverUntil("failed", "billing", status(422), SUCCEED);
 
             JsonNode incident = findIncident("mail@1");
             assertThat(incident.path("count").asInt()).isEqualTo(4);
@@ -145,7 +152,7 @@ class RepairIntegrationTests {
             assertThat(page.querySelectorAll(".cause h2")).hasSize(3);
             assertThat(page.getAnchorByText("1 uncertain").<HtmlPage>click().asNormalizedText())
                     .contains("process it twice");
-            String failedSince = deliverUntil("failed", "mail", "422-200");
+            String failedSince = deliverUntil("failed", "mail", status(422), SUCCEED);
             assertThat(page.<HtmlButton>getHtmlElementById("retry-all")
                             .<HtmlPage>click()
                             .asNormalizedText())
@@ -162,8 +169,8 @@ class RepairIntegrationTests {
 
         @Test
         void consumersThatShareATargetHaveAnIncidentEach() {
-            deliverUntil("failed", "mail", "422");
-            deliverUntil("failed", "reminders", "400");
+            deliverUntil("failed", "mail", status(422));
+            deliverUntil("failed", "reminders", status(400));
 
             assertThat(findIncident("mail@1").path("detail").asString()).startsWith("The cause: status 422.");
             assertThat(findIncident("reminders@1").path("detail").asString()).startsWith("The cause: status 400.");
@@ -171,8 +178,8 @@ class RepairIntegrationTests {
 
         @Test
         void causeShowsItsNewestError() throws IOException {
-            String first = deliverUntil("failed", "billing", "wordy");
-            deliverUntil("failed", "billing", "wordy");
+            String first = deliverUntil("failed", "billing", longError());
+            deliverUntil("failed", "billing", longError());
             retry("/messages/" + first + "/retry");
             String newest = awaitOutcome(first, "failed").at("/event/id");
 
@@ -185,7 +192,7 @@ class RepairIntegrationTests {
         /** Its instance may have been killed after the target had processed the event. */
         @Test
         void retryLeavesAnAttemptWithoutAResultAlone() {
-            String message = deliverUntil("failed", "mail", "422-200");
+            String message = deliverUntil("failed", "mail", status(422), SUCCEED);
             leaveBehind(message, "consumer = 'crowd@1', state = 'sending', due_at = changed_at");
 
             assertThat(retry("/messages/retry?consumer=crowd@1").at("/changed")).isEqualTo("0");
@@ -211,14 +218,13 @@ class RepairIntegrationTests {
         })
         void eachStateHasTheSameNameEverywhere(String state, boolean hasFailed, String outcome) throws IOException {
             String id = ReceiverClient.newId();
-            String message =
-                    awaitOutcome(deliver(id, "billing", "200"), "delivered").at("/id");
+            String message = awaitOutcome(deliver(id, "billing"), "delivered").at("/id");
             leaveBehind(
                     message,
                     "state = '%s', due_at = %s, failed_at = %s"
                             .formatted(state, NEVER, hasFailed ? "changed_at" : "null"));
             Map<String, String> headers =
-                    EventBuilder.order().id(id).type("billing").subject("200").headers();
+                    EventBuilder.order().id(id).type("billing").headers();
 
             assertThat(List.of(
                             receiver.post("/events", headers, ReceiverClient.data(1, "paid"))
@@ -241,8 +247,8 @@ class RepairIntegrationTests {
         }
 
         /** A message that is retried by itself would be delivered before the test has looked at it. */
-        private String deliverUntilRetrying(String target, String subject) {
-            String message = deliverUntil("failed", target, subject);
+        private String deliverUntilRetrying(String target, Reaction... reactions) {
+            String message = deliverUntil("failed", target, reactions);
             leaveBehind(message, "state = 'pending', due_at = " + NEVER);
             return message;
         }

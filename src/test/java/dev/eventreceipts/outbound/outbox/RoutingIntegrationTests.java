@@ -35,7 +35,7 @@ class RoutingIntegrationTests {
 
         @Test
         void messageOfAConsumerWithoutATargetIsAnIncidentAndCanBeDismissed(CapturedOutput log) throws IOException {
-            String message = deliverUntil("delivered", "billing", "200");
+            String message = deliverUntil("delivered", "billing");
             jdbc.update("update event_receipts_receipt set consumer = 'gone@1' where id = ?", UUID.fromString(message));
             leaveBehind(message, "consumer = 'gone@1', state = 'pending', due_at = changed_at");
 
@@ -66,7 +66,7 @@ class RoutingIntegrationTests {
         void replayDeliversOnlyOnRequestAndOnce() {
             Instant start = Instant.now();
             String id = ReceiverClient.newId();
-            String message = deliver(id, "billing", "200");
+            String message = deliver(id, "billing");
             awaitOutcome(message, "delivered");
             jdbc.update(
                     "delete from event_receipts_outbox where receipt = ?",
@@ -76,7 +76,7 @@ class RoutingIntegrationTests {
             replay(start);
             replay(start);
             awaitOutcome(message, "delivered");
-            assertThat(REQUESTS.get(id)).hasSize(2);
+            assertThat(targets.callsOf(id)).hasSize(2);
         }
 
         @ParameterizedTest
@@ -84,7 +84,7 @@ class RoutingIntegrationTests {
         @ValueSource(strings = {"confirmed", "uncertain", "dismissed"})
         void replayRepeatsNothingThatATargetMayHaveProcessed(String state) {
             Instant start = Instant.now();
-            String message = deliverUntil("delivered", "billing", "200");
+            String message = deliverUntil("delivered", "billing");
             leaveBehind(message, "state = '%s'".formatted(state));
 
             replay(start);
