@@ -84,7 +84,7 @@ class ForeignRowsIntegrationTests {
                 "insert into event_receipts_producer (name, created_at, gap_count, gap_causes) values ('shop', now(), 1, 'LATER')");
 
         ProducerActivity activity = running.bean(ProducerActivity.class);
-        activity.noteMissing("shop", GapCause.TOO_LARGE, Instant.now(), Instant.now());
+        activity.recordGap("shop", GapCause.TOO_LARGE, Instant.now(), Instant.now());
         activity.run();
 
         assertThat(readTexts("select gap_causes from event_receipts_producer where name = 'shop'")

@@ -24,33 +24,34 @@ final class AttemptTimeline {
         List<Step> steps = new ArrayList<>();
         boolean isRepaired = MessageState.FINISHED.contains(message.state());
         List<PastAttempt> newestFirst = message.history();
-        for (List<PastAttempt> equal : fold(newestFirst)) {
-            PastAttempt newest = equal.get(0);
+        for (List<PastAttempt> run : groupEqualFailures(newestFirst)) {
+            PastAttempt newest = run.get(0);
             isRepaired |= newest.delivered();
             Instant at = Collections.max(List.of(newest.at(), recordedAt));
             String millis = newest.millis() == null ? "" : String.format(Locale.US, " (%,d ms)", newest.millis());
             String text = "%s: %s%s".formatted(message.consumer(), newest.result(), millis);
-            String note = Failures.toOneLine(newest.answer().lines().findFirst().orElse(""));
+            String firstLine =
+                    Failures.toOneLine(newest.answer().lines().findFirst().orElse(""));
+            String note = firstLine.isEmpty() ? null : firstLine;
             if (newest.delivered()) {
-                steps.add(0, new Step(at, "delivered", "Delivered", "to " + text, note.isEmpty() ? null : note));
+                steps.add(0, new Step(at, "delivered", "Delivered", "to " + text, note));
             } else {
-                boolean mayBeMore = equal.contains(newestFirst.get(newestFirst.size() - 1))
-                        && newestFirst.size() == OutboxMessage.MAX_HISTORY;
-                String count = (mayBeMore ? "At least " : "") + TextFormatter.quantity(equal.size(), "attempt");
-                steps.add(
-                        0,
-                        new Step(
-                                at,
-                                isRepaired || newest.wasPostponed() ? "sent" : "rejected",
-                                count,
-                                (newest.wasPostponed() ? "postponed in " : "failed in ") + text,
-                                note.isEmpty() ? null : note));
+                String style = isRepaired || newest.wasPostponed() ? "sent" : "rejected";
+                String verb = newest.wasPostponed() ? "postponed in " : "failed in ";
+                steps.add(0, new Step(at, style, describeCount(run, newestFirst), verb + text, note));
             }
         }
         return steps;
     }
 
-    private static List<List<PastAttempt>> fold(List<PastAttempt> attempts) {
+    /** A run that reaches the end of a full history may have had more attempts. */
+    private static String describeCount(List<PastAttempt> run, List<PastAttempt> history) {
+        boolean mayBeMore =
+                history.size() == OutboxMessage.MAX_HISTORY && run.contains(history.get(history.size() - 1));
+        return (mayBeMore ? "At least " : "") + TextFormatter.quantity(run.size(), "attempt");
+    }
+
+    private static List<List<PastAttempt>> groupEqualFailures(List<PastAttempt> attempts) {
         List<List<PastAttempt>> runs = new ArrayList<>();
         for (int i = 0; i < attempts.size(); i++) {
             if (i == 0 || !areEqualFailures(attempts.get(i - 1), attempts.get(i))) {
@@ -78,7 +79,8 @@ final class AttemptTimeline {
 
     /**
      * Removes the words with digits, such as times and request ids, which differ between responses that say the same.
-     * If the response was truncated, its last word is removed too, because it may be incomplete.
+     * If the response was truncated, its last word is removed too, because it may be incomplete: a digit is appended to
+     * it.
      */
     private static String withoutNumbers(String answer) {
         String wholeWords = answer.endsWith(Failures.CUT_MARK)

@@ -55,13 +55,13 @@ class ErasurePages {
     @PostMapping("/console/erasures")
     String start(Form form, @RequestParam String reason) {
         ProblemType.INVALID_PARAMETER.throwIf(!StringUtils.hasText(reason), "reason is required.");
-        erasures.start(form.toScope(), CurrentOperator.actingAs(null), reason);
+        erasures.start(form.toScope(), CurrentOperator.auditName(), reason);
         return "redirect:/console/erasures";
     }
 
     @PostMapping("/console/erasures/{erasure}/cancel")
     String cancel(@PathVariable UUID erasure) {
-        erasures.cancel(erasure, CurrentOperator.actingAs(null));
+        erasures.cancel(erasure, CurrentOperator.auditName());
         return "redirect:/console/erasures";
     }
 }

@@ -48,10 +48,7 @@ class ReplayPage {
             @RequestParam(required = false) @Nullable Instant from,
             @RequestParam(required = false) @Nullable Instant to) {
         ReplayJob replay = replays.start(
-                Selection.ofPeriod(consumer, from, to),
-                ReplayService.DEFAULT_RATE,
-                CurrentOperator.actingAs(null),
-                null);
+                Selection.ofPeriod(consumer, from, to), ReplayService.DEFAULT_RATE, CurrentOperator.auditName(), null);
         return "redirect:/console/replay/" + replay.id();
     }
 
@@ -67,7 +64,7 @@ class ReplayPage {
             @PathVariable UUID id,
             @RequestParam Job.State state,
             @RequestParam(required = false) @Nullable UUID incident) {
-        replays.changeState(id, state, CurrentOperator.actingAs(null), null);
+        replays.changeState(id, state, CurrentOperator.auditName(), null);
         return "redirect:" + (incident == null ? "/console/replay/" + id : IncidentPages.pathOf(incident));
     }
 

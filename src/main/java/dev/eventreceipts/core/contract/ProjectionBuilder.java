@@ -120,7 +120,7 @@ final class ProjectionBuilder {
         } else if (isStorable(given) && field.allows(given, version)) {
             fields.put(field.name(), new Found(given, pointer));
             if (adapter != null) {
-                noteAdapter(field, pointer);
+                addAdaptation(field, pointer);
             }
         } else {
             rejectValue(field, pointer, given, field.expectation(version));
@@ -139,7 +139,7 @@ final class ProjectionBuilder {
             return;
         }
         fields.put(field.name(), new Found(mapped, pointer));
-        noteAdapter(field, pointer).set("from", given);
+        addAdaptation(field, pointer).set("from", given);
     }
 
     private void readMultipliedValue(Field field, JsonPointer pointer, JsonNode given, Adapter adapter) {
@@ -150,7 +150,7 @@ final class ProjectionBuilder {
             return;
         }
         fields.put(field.name(), new Found(product, pointer));
-        noteAdapter(field, pointer).set("from", given).set("multiply", adapter.multiply());
+        addAdaptation(field, pointer).set("from", given).set("multiply", adapter.multiply());
     }
 
     /**
@@ -162,7 +162,7 @@ final class ProjectionBuilder {
     }
 
     /** Notes for the receipt that an {@link Adapter} has changed a field, and returns the new entry. */
-    private ObjectNode noteAdapter(Field field, JsonPointer pointer) {
+    private ObjectNode addAdaptation(Field field, JsonPointer pointer) {
         return adapters.addObject().put("field", field.name()).put("pointer", pointer.toString());
     }
 

@@ -36,7 +36,7 @@ final class KnownReceipts {
     /**
      * By receipt id, the events that match the receipt: its duplicates, and its first delivery if that is in the group.
      */
-    private final Map<UUID, Set<Candidate.Valid>> duplicates = new HashMap<>();
+    private final Map<UUID, Set<Candidate.Valid>> matchingEvents = new HashMap<>();
 
     private final Set<Candidate> erased = Collections.newSetFromMap(new IdentityHashMap<>(1));
 
@@ -49,7 +49,7 @@ final class KnownReceipts {
                 new KnownReceipts(events.values().stream().flatMap(List::stream).toList());
         copy.ids.addAll(ids);
         copy.receipts.putAll(receipts);
-        copy.duplicates.putAll(duplicates);
+        copy.matchingEvents.putAll(matchingEvents);
         copy.erased.addAll(erased);
         return copy;
     }
@@ -77,13 +77,13 @@ final class KnownReceipts {
         }
         if (!matching.isEmpty()) {
             receipts.put(receipt.id(), receipt);
-            duplicates.put(receipt.id(), matching);
+            matchingEvents.put(receipt.id(), matching);
         }
     }
 
     /** Whether the event is a duplicate of the one that has this receipt. */
     boolean isDuplicate(Candidate.Valid event, KnownReceipt receipt) {
-        return duplicates.getOrDefault(receipt.id(), Set.of()).contains(event);
+        return matchingEvents.getOrDefault(receipt.id(), Set.of()).contains(event);
     }
 
     boolean exists(UUID receiptId) {
@@ -95,7 +95,7 @@ final class KnownReceipts {
         return receiptIds.stream().filter(id -> !exists(id)).toList();
     }
 
-    /** Returns null if there is no such receipt, or if no event of the group matches it. */
+    /** Returns the receipt with this id; null if there is none, or if no event of the group matches it. */
     @Nullable
     KnownReceipt get(UUID receiptId) {
         return receipts.get(receiptId);

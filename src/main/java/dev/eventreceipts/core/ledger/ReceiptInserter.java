@@ -136,12 +136,12 @@ final class ReceiptInserter {
         List<NewReceipt> won = proposed.stream()
                 .filter(receipt -> newIds.contains(receipt.id()))
                 .toList();
-        noteAsNew(won, kinds);
+        markAsNew(won, kinds);
         return won.stream().map(NewReceipt::asRecorded).toList();
     }
 
     /** @param kinds by receipt id */
-    void noteAsNew(List<NewReceipt> receipts, Map<UUID, RegisteredKind> kinds) {
+    void markAsNew(List<NewReceipt> receipts, Map<UUID, RegisteredKind> kinds) {
         receipts.forEach(receipt -> inserted.put(
                 receipt.id(), new Inserted(receipt.candidate(), Objects.requireNonNull(kinds.get(receipt.id())))));
     }

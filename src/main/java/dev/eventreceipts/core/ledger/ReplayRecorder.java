@@ -136,7 +136,7 @@ final class ReplayRecorder {
                     receipt.kind(old.dataRemoved() ? now : old.view().recordedAt()));
         }
         Map<UUID, RegisteredKind> kinds = trafficCounter.register(writer, actualKinds, now);
-        inserter.noteAsNew(won, kinds);
+        inserter.markAsNew(won, kinds);
         trafficCounter.uncount(writer, locked.stream().map(Filtered::kind).toList());
         receiptTable.replaceFiltered(writer, won, kinds);
     }

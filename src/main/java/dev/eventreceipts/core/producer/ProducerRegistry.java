@@ -142,7 +142,7 @@ public class ProducerRegistry {
         return byName.get(name) instanceof CloudEventsProducer producer && producer.acknowledgesRejected();
     }
 
-    /** The URL of each {@code forward-to}, by the provider's name. */
+    /** The URL of each provider that has {@code forward-to}, without a tenant, by the provider's name. */
     public Map<String, String> forwardUrls() {
         Map<String, String> urls = new TreeMap<>();
         providers().forEach(provider -> urls.computeIfAbsent(provider.name(), name -> provider.forwardUrlOf(null)));

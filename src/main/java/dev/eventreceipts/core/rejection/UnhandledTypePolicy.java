@@ -72,7 +72,7 @@ public class UnhandledTypePolicy implements SmartInitializingSingleton {
      * Records that a person has dismissed an incident. If the incident is about a provider's type without subscribers,
      * later events of that type no longer open an incident.
      */
-    public void noteDismissal(RejectionCause cause) {
+    public void onDismissal(RejectionCause cause) {
         if (hadNoSubscriber(cause) && !contains(cause)) {
             @Nullable Object[] row = {cause.producer(), typeOf(cause), SqlValues.timestamp(clock.instant())};
             database.runInWriteTransaction(() -> database.shared()

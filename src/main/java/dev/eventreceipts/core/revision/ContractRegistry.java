@@ -25,19 +25,19 @@ public class ContractRegistry {
      */
     private static final Duration MAX_HANDOVER = Duration.ofDays(1);
 
-    private final LocalContractRegistry own;
+    private final LocalContractRegistry localContracts;
     private final FileContractSource files;
     private final RevisionCoordinator coordinator;
     private final RevisionWriter revisionWriter;
     private final InstanceTable instances;
 
     ContractRegistry(
-            LocalContractRegistry own,
+            LocalContractRegistry localContracts,
             FileContractSource files,
             RevisionCoordinator coordinator,
             RevisionWriter revisionWriter,
             InstanceTable instances) {
-        this.own = own;
+        this.localContracts = localContracts;
         this.files = files;
         this.coordinator = coordinator;
         this.revisionWriter = revisionWriter;
@@ -103,7 +103,8 @@ public class ContractRegistry {
         ActiveRevisions known = coordinator.lastLoaded();
         // During a rollout, the replaced consumer is still active and would not be found. An instance that declares the
         // new consumer therefore looks at its own contracts instead of the active ones.
-        Contracts present = own.declarations().containsKey(consumer) ? own.current() : known.snapshot;
+        Contracts present =
+                localContracts.declarations().containsKey(consumer) ? localContracts.current() : known.snapshot;
         ConsumerContract contract = present.find(consumer).orElse(null);
         if (contract == null) {
             return List.of();
@@ -157,7 +158,7 @@ public class ContractRegistry {
 
     /** The listener with this id whose code this instance has, whether its contract is the active one or not. */
     public Optional<Declaration> findOwnListener(String id) {
-        return Optional.ofNullable(own.declarations().get(id)).filter(Declaration::isListener);
+        return Optional.ofNullable(localContracts.declarations().get(id)).filter(Declaration::isListener);
     }
 
     /** When the consumer ends or has ended; empty if a running instance declares it, or if it has never existed. */
@@ -175,18 +176,18 @@ public class ContractRegistry {
 
     /** Where this instance's own contracts come from, for the log and the console. */
     public String origin() {
-        return own.origin();
+        return localContracts.origin();
     }
 
     /** Whether the program still uses its sample contract, because no other is configured. */
     public boolean isSample() {
-        return own.declarations().values().stream()
+        return localContracts.declarations().values().stream()
                 .anyMatch(declaration -> declaration.origin().equals(Declaration.SAMPLE));
     }
 
     /** Why the last change of this instance's files has not taken effect; empty if it has. */
     public Optional<String> problem() {
-        return own.problem();
+        return localContracts.problem();
     }
 
     /**

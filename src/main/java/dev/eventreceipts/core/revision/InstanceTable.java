@@ -161,7 +161,7 @@ public class InstanceTable {
      * delay the heartbeat.
      */
     void sendHeartbeat(Map<String, String> declarations, boolean usesCache, boolean wantsChange) {
-        var own = new Metadata(
+        var metadata = new Metadata(
                 application,
                 host,
                 ProcessHandle.current().pid(),
@@ -171,7 +171,7 @@ public class InstanceTable {
                 producers.names(),
                 unreadableTopics);
         Object[] values = {
-            usesCache, wantsChange, timeoutSeconds, JsonMapper.shared().writeValueAsString(own), ownId
+            usesCache, wantsChange, timeoutSeconds, JsonMapper.shared().writeValueAsString(metadata), ownId
         };
         SqlWriter writer = database.deliveries();
         writer.inSteps(() -> {

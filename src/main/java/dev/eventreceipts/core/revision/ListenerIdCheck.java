@@ -22,15 +22,15 @@ class ListenerIdCheck implements SmartInitializingSingleton {
 
     private static final Logger log = LoggerFactory.getLogger(ListenerIdCheck.class);
 
-    private final LocalContractRegistry own;
+    private final LocalContractRegistry localContracts;
     private final RevisionTable revisions;
     private final Database database;
 
     /** The listeners that another application is known to declare, so that each is logged once. */
     private final Set<String> sharedIds = ConcurrentHashMap.newKeySet();
 
-    ListenerIdCheck(LocalContractRegistry own, RevisionTable revisions, Database database) {
-        this.own = own;
+    ListenerIdCheck(LocalContractRegistry localContracts, RevisionTable revisions, Database database) {
+        this.localContracts = localContracts;
         this.revisions = revisions;
         this.database = database;
     }
@@ -43,7 +43,7 @@ class ListenerIdCheck implements SmartInitializingSingleton {
 
     void check() {
         Map<String, String> declared = new HashMap<>();
-        own.declarations().forEach((id, declaration) -> {
+        localContracts.declarations().forEach((id, declaration) -> {
             if (declaration.isListener()) {
                 declared.put(id, declaration.origin());
             }
@@ -93,7 +93,8 @@ class ListenerIdCheck implements SmartInitializingSingleton {
      * but {@link #check} must compare later releases with the current name.
      */
     void storeRenamedMethods(ActiveRevisions known) {
-        own.declarations()
+        localContracts
+                .declarations()
                 .forEach((id, declaration) -> known.history(id)
                         .findFirst(declaration.hash())
                         .filter(first -> declaration.isListener()
@@ -106,7 +107,7 @@ class ListenerIdCheck implements SmartInitializingSingleton {
         if (application.equals(other.application())) {
             return;
         }
-        own.declarations().forEach((id, declaration) -> {
+        localContracts.declarations().forEach((id, declaration) -> {
             if (declaration.isListener() && other.declarations().containsKey(id) && sharedIds.add(id)) {
                 log.warn(
                         "The applications \"{}\" and \"{}\" both have a listener {} in the schema {}, so each event reaches only one of them."

@@ -47,7 +47,7 @@ class RevisionCoordinator implements SmartLifecycle {
 
     private static final Logger log = LoggerFactory.getLogger(RevisionCoordinator.class);
 
-    private final LocalContractRegistry own;
+    private final LocalContractRegistry localContracts;
     private final RevisionTable revisions;
     private final RevisionWriter revisionWriter;
     private final InstanceTable instances;
@@ -77,21 +77,21 @@ class RevisionCoordinator implements SmartLifecycle {
     private boolean anyInstanceWantsChange;
 
     RevisionCoordinator(
-            LocalContractRegistry own,
+            LocalContractRegistry localContracts,
             RevisionTable revisions,
             RevisionWriter revisionWriter,
             InstanceTable instances,
             ListenerIdCheck listenerIds,
             Database database,
             ContractProperties properties) {
-        this.own = own;
+        this.localContracts = localContracts;
         this.revisions = revisions;
         this.revisionWriter = revisionWriter;
         this.instances = instances;
         this.listenerIds = listenerIds;
         this.database = database;
         this.timeout = Duration.ofSeconds(properties.instanceTimeout().toSeconds());
-        this.cache = new ActiveRevisions(Map.of(), own.declarations(), revisions);
+        this.cache = new ActiveRevisions(Map.of(), localContracts.declarations(), revisions);
     }
 
     /**
@@ -182,9 +182,9 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     private void load() {
-        Object version = List.of(revisions.readVersion(), own.declarations());
+        Object version = List.of(revisions.readVersion(), localContracts.declarations());
         if (!version.equals(cachedVersion)) {
-            ActiveRevisions next = new ActiveRevisions(revisions.readAll(), own.declarations(), revisions);
+            ActiveRevisions next = new ActiveRevisions(revisions.readAll(), localContracts.declarations(), revisions);
             if (hasJoined() && !next.snapshot.equals(cache.snapshot)) {
                 log.info("Active on all instances: {}", next.snapshot.describeChangesSince(cache.snapshot));
             }
@@ -244,7 +244,7 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     private boolean hasInactiveDeclaration(ActiveRevisions known) {
-        return own.hashes().entrySet().stream()
+        return localContracts.hashes().entrySet().stream()
                 .anyMatch(declared -> known.history(declared.getKey())
                         .active()
                         .filter(revision -> revision.source().declaration().equals(declared.getValue()))
@@ -253,13 +253,13 @@ class RevisionCoordinator implements SmartLifecycle {
 
     /** Applies changed files immediately, by running both scans that {@link FileContractSource#refresh} requires. */
     synchronized void reloadNow() {
-        own.reloadIfChanged(); // This scan finds the change, and the next one accepts it.
+        localContracts.reloadIfChanged(); // This scan finds the change, and the next one accepts it.
         reloadIfChanged();
     }
 
     @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS, scheduler = Schedulers.HEARTBEAT)
     synchronized void reloadIfChanged() {
-        own.reloadIfChanged();
+        localContracts.reloadIfChanged();
         try {
             if (isRunning) {
                 synchronize();
@@ -287,7 +287,7 @@ class RevisionCoordinator implements SmartLifecycle {
     }
 
     private List<Runnable> findDueChanges(Map<String, History> histories, List<Instance> running) {
-        return revisionWriter.findDue(histories, own.declarations(), running, othersAreBack.hasPassed());
+        return revisionWriter.findDue(histories, localContracts.declarations(), running, othersAreBack.hasPassed());
     }
 
     /**
@@ -302,7 +302,7 @@ class RevisionCoordinator implements SmartLifecycle {
             if (!usesCache) {
                 leaseEnd = Deadline.PASSED;
             }
-            instances.sendHeartbeat(own.hashes(), usesCache, wantsChange);
+            instances.sendHeartbeat(localContracts.hashes(), usesCache, wantsChange);
             List<Instance> running = instances.list();
             detectOutage();
             anyInstanceWantsChange = running.stream().anyMatch(Instance::wantsChange);

@@ -15,13 +15,13 @@ import java.util.Optional;
  * Decides whether a consumer's contract needs a new {@link Revision}, from what one instance knows at one moment. Of
  * the contracts that the running instances declare for a consumer, the newest becomes active.
  *
- * @param own what this instance declares, by consumer
+ * @param localDeclarations what this instance declares, by consumer
  * @param running all running instances, including this one
  * @param seesAllInstances false just after a database outage, when other instances may only seem to have stopped
  * @param keepUndeclared how long a consumer stays active after its last instance has stopped
  */
 record RevisionRules(
-        Map<String, Declaration> own,
+        Map<String, Declaration> localDeclarations,
         List<Instance> running,
         boolean seesAllInstances,
         Instant now,
@@ -47,7 +47,7 @@ record RevisionRules(
 
     /** The change that is due for a consumer; empty if there is none. */
     Optional<Change> findDueChange(History history) {
-        Declaration declared = own.get(history.consumer());
+        Declaration declared = localDeclarations.get(history.consumer());
         if (declared != null && history.findFirst(declared.hash()).isEmpty()) {
             Source source = new Source(declared.hash(), declared.origin(), declared.isListener(), null);
             String reason = history.active().isEmpty() ? "added" : "changed";

@@ -55,12 +55,12 @@ class RevisionWriter {
     /** Returns a task for each consumer whose stored contract must change. Run the tasks in a write transaction. */
     List<Runnable> findDue(
             Map<String, History> histories,
-            Map<String, Declaration> own,
+            Map<String, Declaration> localDeclarations,
             List<Instance> running,
             boolean seesAllInstances) {
-        var rules = new RevisionRules(own, running, seesAllInstances, clock.instant(), keepUndeclared);
+        var rules = new RevisionRules(localDeclarations, running, seesAllInstances, clock.instant(), keepUndeclared);
         List<Runnable> due = new ArrayList<>();
-        for (History history : ActiveRevisions.listHistories(histories, own)) {
+        for (History history : ActiveRevisions.listHistories(histories, localDeclarations)) {
             rules.findDueChange(history)
                     .ifPresent(change -> due.add(() -> write(history, change, histories.isEmpty())));
         }

@@ -80,8 +80,8 @@ public class ProducerActivity implements AutoCloseable {
         }
     }
 
-    /** Notes an authenticated delivery, whatever its outcome. */
-    public void noteEvent(@Nullable String producer) {
+    /** Records an authenticated delivery, whatever its outcome. */
+    public void recordEvent(@Nullable String producer) {
         if (producer != null && producers.names().contains(producer)) {
             events.put(producer, clock.instant());
             if (cloudEventsSender.equals(ANY_CLOUD_EVENTS_PRODUCER) && !producers.isProvider(producer)) {
@@ -95,16 +95,16 @@ public class ProducerActivity implements AutoCloseable {
      *
      * @param provider null for a delivery of CloudEvents
      */
-    public void noteWrongCredentials(@Nullable String provider) {
+    public void recordWrongCredentials(@Nullable String provider) {
         String producer = Objects.toString(provider, cloudEventsSender);
         unauthorized.merge(producer, Requests.one(clock.instant()), Requests::plus);
         trafficCounter.add(Measure.UNAUTHORIZED, producer, 1);
     }
 
     /**
-     * Notes a delivery that was not stored. {@code from} and {@code until} are the start and the end of its request.
+     * Records a delivery that was not stored. {@code from} and {@code until} are the start and the end of its request.
      */
-    public void noteMissing(String producer, GapCause cause, Instant from, Instant until) {
+    public void recordGap(String producer, GapCause cause, Instant from, Instant until) {
         dropped.merge(producer, new Dropped(new Requests(1, from, until), Set.of(cause.name())), Dropped::plus);
     }
 

@@ -73,7 +73,7 @@ class DeliveryController {
             write(response, Preferences.from(request), out);
         } catch (ProblemException e) {
             if (e.getBody().getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
-                monitor.noteNotStored(
+                monitor.onNotStored(
                         sender.tokenOwner(),
                         GapCause.TOO_LARGE,
                         arrivedAt,

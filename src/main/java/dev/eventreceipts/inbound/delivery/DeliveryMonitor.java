@@ -79,20 +79,20 @@ class DeliveryMonitor {
     }
 
     /** Records that the producer has sent something, so that it does not count as silent even if the delivery fails. */
-    void noteReceived(Delivery delivery) {
-        activity.noteEvent(delivery.producer());
+    void onReceived(Delivery delivery) {
+        activity.recordEvent(delivery.producer());
     }
 
     /** Counts a delivery that has failed before any contract could give a verdict. */
-    void noteUnavailable(Delivery delivery, DatabaseUnavailableException failure) {
+    void onUnavailable(Delivery delivery, DatabaseUnavailableException failure) {
         countUnavailable(delivery.producer(), List.of(), failure);
     }
 
     /** Reports an event that is rejected, and not stored, because its producer may not use its source. */
-    void noteForeignSource(@Nullable String producer, RecordingResult result, Instant arrivedAt) {
+    void onForeignSource(@Nullable String producer, RecordingResult result, Instant arrivedAt) {
         metrics.count(producer, result);
         String source = LogFormatUtils.formatValue(result.event().source(), 200, true);
-        noteNotStored(
+        onNotStored(
                 producer,
                 GapCause.FOREIGN_SOURCE,
                 arrivedAt,
@@ -106,11 +106,11 @@ class DeliveryMonitor {
      * @param producer null if the sender is not authenticated, which opens no incident
      * @param response the status and its explanation, for the log
      */
-    void noteNotStored(@Nullable String producer, GapCause cause, Instant arrivedAt, String response) {
+    void onNotStored(@Nullable String producer, GapCause cause, Instant arrivedAt, String response) {
         if (producer == null) {
             return;
         }
-        activity.noteMissing(producer, cause, arrivedAt, clock.instant());
+        activity.recordGap(producer, cause, arrivedAt, clock.instant());
         if (logLimits.computeIfAbsent(producer, any -> new LogLimit()).tryAcquire()) {
             log.warn("A delivery from {} was not stored, and was answered {}", producer, response);
         }
@@ -143,7 +143,7 @@ class DeliveryMonitor {
         }
 
         /** @param results one for each candidate, in the same order */
-        void noteCommitted(List<RecordingResult> results) {
+        void onCommitted(List<RecordingResult> results) {
             for (int i = 0; i < spans.size(); i++) {
                 spans.get(i).setResult(results.get(i));
             }
@@ -152,7 +152,7 @@ class DeliveryMonitor {
             }
         }
 
-        void noteUnavailable(DatabaseUnavailableException failure) {
+        void onUnavailable(DatabaseUnavailableException failure) {
             for (DeliverySpan span : spans) {
                 Candidate candidate = span.candidate();
                 countUnavailable(candidate.delivery().producer(), candidate.verdicts(), failure);

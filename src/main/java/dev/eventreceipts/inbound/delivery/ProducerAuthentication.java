@@ -210,7 +210,7 @@ public class ProducerAuthentication {
             found.add(failure);
         }
         Failure closest = Failure.closest(found);
-        activity.noteWrongCredentials(null);
+        activity.recordWrongCredentials(null);
         throw unauthorized(request, closest.reason(), closest.detail());
     }
 
@@ -256,7 +256,7 @@ public class ProducerAuthentication {
         boolean hasSignature = !failure.reason().equals("no-credentials");
         boolean isUnknownTenant = provider.hasTenants() && secrets.isEmpty();
         if (hasSignature && !isUnknownTenant) {
-            activity.noteWrongCredentials(provider.name());
+            activity.recordWrongCredentials(provider.name());
         }
         throw unauthorized(request, failure.reason(), "Webhook of " + provider.name() + ": " + failure.detail());
     }
@@ -289,7 +289,8 @@ public class ProducerAuthentication {
             rejectTokenOfOtherEndpoint(request, candidates);
 
             if (candidates.stream().anyMatch(Producer::hasCredentials)) {
-                activity.noteWrongCredentials(candidates.get(0) instanceof Provider provider ? provider.name() : null);
+                activity.recordWrongCredentials(
+                        candidates.get(0) instanceof Provider provider ? provider.name() : null);
             }
             throw unauthorized(
                     request,
@@ -315,7 +316,7 @@ public class ProducerAuthentication {
         for (String token : readTokens(request)) {
             findOwner(token, others).ifPresent(owner -> {
                 String path = owner instanceof Provider ? "/webhooks/" + owner.name() : "/events";
-                activity.noteWrongCredentials(owner instanceof Provider ? owner.name() : null);
+                activity.recordWrongCredentials(owner instanceof Provider ? owner.name() : null);
                 throw unauthorized(
                         request,
                         "wrong-token",

@@ -114,7 +114,7 @@ class WebhookController {
             out.setHeader("X-Content-Type-Options", "nosniff"); // A handshake may echo unauthenticated input.
             readAndProcess(endpoint, request, arrivedAt).writeTo(out, mapper);
         } catch (DatabaseUnavailableException e) {
-            webhooks.noteNotStored(provider, GapCause.DATABASE_UNAVAILABLE, arrivedAt);
+            webhooks.onNotStored(provider, GapCause.DATABASE_UNAVAILABLE, arrivedAt);
             throw e;
         } catch (ProblemException e) {
             if (e.getBody().getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
@@ -157,9 +157,9 @@ class WebhookController {
                 // authentication, so that a forged request cannot open an incident by causing one of these errors.
                 int status = e.getBody().getStatus();
                 if (status == ProblemType.OVERLOADED.status()) {
-                    webhooks.noteNotStored(endpoint.provider(), GapCause.OVERLOADED, arrivedAt);
+                    webhooks.onNotStored(endpoint.provider(), GapCause.OVERLOADED, arrivedAt);
                 } else if (status == HttpStatus.TOO_MANY_REQUESTS.value()) {
-                    webhooks.noteNotStored(endpoint.provider(), GapCause.RATE_EXCEEDED, arrivedAt);
+                    webhooks.onNotStored(endpoint.provider(), GapCause.RATE_EXCEEDED, arrivedAt);
                 }
                 throw e;
             }

@@ -71,7 +71,7 @@ final class OffsetManager implements ConsumerAwareRebalanceListener {
             start(consumer, withoutOffset);
         }
         int count = consumer.partitionsFor(topic.name()).size();
-        noteIfStarted(count, consumer.committed(Set.copyOf(listOwnPartitions(count))));
+        storeIfStarted(count, consumer.committed(Set.copyOf(listOwnPartitions(count))));
     }
 
     /**
@@ -100,7 +100,7 @@ final class OffsetManager implements ConsumerAwareRebalanceListener {
     }
 
     /** Stores the topic's number of partitions if the group has an offset for each of those that it reads. */
-    void noteIfStarted(int partitions, Map<TopicPartition, OffsetAndMetadata> committed) {
+    void storeIfStarted(int partitions, Map<TopicPartition, OffsetAndMetadata> committed) {
         boolean hasAllOffsets = listOwnPartitions(partitions).stream().allMatch(each -> committed.get(each) != null);
         if (hasAllOffsets && partitions > guard.findStartedPartitions()) {
             guard.storeStartedPartitions(partitions);

@@ -141,7 +141,7 @@ final class TopicReader {
         container.setCommonErrorHandler(createErrorHandler());
         container.setApplicationEventPublisher(event -> {
             if (event instanceof ConsumerStoppedEvent stopped) {
-                noteStop(stopped.getReason());
+                onStop(stopped.getReason());
             }
         });
     }
@@ -192,11 +192,11 @@ final class TopicReader {
             lastFailure.set(null);
         } catch (DatabaseUnavailableException e) {
             log.warn("The topic {} is blocked, and its records will be retried. {}", topic.name(), e.getMessage());
-            noteFailure(new Problem("The database does not accept its records. The log has the details.", false));
+            onFailure(new Problem("The database does not accept its records. The log has the details.", false));
             throw new BatchListenerFailedException("The database is unavailable", e, 0);
         } catch (RuntimeException e) {
             log.error("The topic {} is blocked, and its records will be retried", topic.name(), e);
-            noteFailure(Problem.of(e));
+            onFailure(Problem.of(e));
             throw new BatchListenerFailedException("The records were not stored", e, 0);
         }
     }
@@ -222,19 +222,19 @@ final class TopicReader {
             return;
         }
         log.warn("The consumer of the topic {} has failed: {}", topic.name(), describe(failure));
-        noteFailure(Problem.of(failure));
+        onFailure(Problem.of(failure));
         if (failure instanceof ApiException && !(failure instanceof RetriableException)) {
             container.stop(() -> {}); // Asynchronous, because stop() would wait for this thread.
         }
     }
 
-    private void noteStop(ConsumerStoppedEvent.Reason reason) {
+    private void onStop(ConsumerStoppedEvent.Reason reason) {
         if (reason != ConsumerStoppedEvent.Reason.NORMAL) {
-            noteFailure(reason == ConsumerStoppedEvent.Reason.AUTH ? Problem.DENIED : Problem.other(reason.name()));
+            onFailure(reason == ConsumerStoppedEvent.Reason.AUTH ? Problem.DENIED : Problem.other(reason.name()));
         }
     }
 
-    private void noteFailure(Problem problem) {
+    private void onFailure(Problem problem) {
         lastFailure.set(new Failure(problem, null));
     }
 
@@ -282,7 +282,7 @@ final class TopicReader {
             if (conflict.isPresent()) {
                 return conflict.map(advice -> new Problem(advice, true));
             }
-            offsets.noteIfStarted(partitions, committed); // The database may have failed at the last assignment.
+            offsets.storeIfStarted(partitions, committed); // The database may have failed at the last assignment.
             brokers.requireLeaders(offsets.listOwnPartitions(partitions));
             return findRecentFailure(now);
         } catch (CompletionException | KafkaException e) {

@@ -153,7 +153,7 @@ class Redeliverer {
         List<Item> items = page.items().stream()
                 .filter(item -> !item.deliveredAt().isBefore(from) && hasSubscriber(hook, item))
                 .toList();
-        Predicate<String> isKnown = findKnown(hook, items.stream().map(Item::guid));
+        Predicate<String> isKnown = knownAmong(hook, items.stream().map(Item::guid));
         // Stores the unknown deliveries as missed. Redeliveries are ignored, because their time does not show how old
         // the event is.
         redeliveryTables.addMissed(
@@ -168,11 +168,12 @@ class Redeliverer {
                 .anyMatch(item -> item.statusCode() == 503
                         && isKnown.test(item.guid())
                         && !item.deliveredAt().isBefore(newSince));
+        boolean isFirst = url.isEmpty();
         boolean isLast = page.items().isEmpty()
                 || page.items().get(page.items().size() - 1).deliveredAt().isBefore(from);
         redeliveryTables.storeListing(
                 check,
-                url.isEmpty() ? now : check.beganAt(),
+                isFirst ? now : check.beganAt(),
                 isLast ? null : page.next(),
                 mayBeIncomplete ? now : check.reliableFrom());
         return page.pause();
@@ -201,7 +202,7 @@ class Redeliverer {
                 : Stream.concat(Stream.of(type), contract.types().stream().filter(each -> each.startsWith(type + ".")));
     }
 
-    private Predicate<String> findKnown(Hook hook, Stream<String> guids) {
+    private Predicate<String> knownAmong(Hook hook, Stream<String> guids) {
         Set<UUID> known = ledgerQueries.findKnown(
                 guids.map(guid -> Ids.lowest(hook.source, guid)).toList());
         return guid -> known.contains(Ids.lowest(hook.source, guid));
@@ -213,7 +214,7 @@ class Redeliverer {
             finish(check);
             return INTERVAL;
         }
-        Predicate<String> isKnown = findKnown(hook, unchecked.stream().map(Missed::guid));
+        Predicate<String> isKnown = knownAmong(hook, unchecked.stream().map(Missed::guid));
         boolean isSecretWrong = activity.isSecretWrong(hook.producer);
         for (Missed missed : unchecked) {
             if (isKnown.test(missed.guid())) {
@@ -255,7 +256,7 @@ class Redeliverer {
 
     private void giveUp(Hook hook, Missed missed) {
         log.warn("The event {} of {} is still missing, and is no longer requested", missed.guid(), hook.producer);
-        activity.noteMissing(hook.producer, GapCause.NOT_REDELIVERED, missed.deliveredAt(), missed.deliveredAt());
+        activity.recordGap(hook.producer, GapCause.NOT_REDELIVERED, missed.deliveredAt(), missed.deliveredAt());
     }
 
     /**

@@ -34,6 +34,8 @@ class RedeliveryTables implements IncidentDetector {
     /**
      * The progress of one producer's check for missed webhooks: a row of {@code event_receipts_redelivery}, whose
      * columns are described in the schema. While an instance takes a step, {@code nextStepAt} is the end of its lease.
+     *
+     * @param nextPage the URL of the page to list next; empty for the first page, and null once all are listed
      */
     record Check(
             String producer,

@@ -79,7 +79,7 @@ public class DismissalService implements JobKind<RejectionFilter> {
         }
         if (!wasUnhandled && !rejectionQueries.hasOpenBefore(id, Position.END.time())) {
             String type = rejection.event().type();
-            noteDismissal(new RejectionCause(
+            onDismissal(new RejectionCause(
                     rejection.reason(), rejection.consumer(), rejection.producer(), rejection.schemaVersion(), type));
         }
         return rejection;
@@ -103,7 +103,7 @@ public class DismissalService implements JobKind<RejectionFilter> {
         boolean wasIncident = findIncidentsOfType(cause).findAny().isPresent();
         Job job = jobs.startNow(new JobRequest<>(this, filter, operator, reason));
         if (wasIncident && job.done() > 0) {
-            noteDismissal(cause);
+            onDismissal(cause);
         }
         return job;
     }
@@ -113,9 +113,9 @@ public class DismissalService implements JobKind<RejectionFilter> {
      * that its events no longer cause incidents. Does nothing while another schema version of the type still has an
      * open incident.
      */
-    private void noteDismissal(RejectionCause dismissed) {
+    private void onDismissal(RejectionCause dismissed) {
         if (findIncidentsOfType(dismissed).allMatch(dismissed::equals)) {
-            unhandledTypes.noteDismissal(dismissed);
+            unhandledTypes.onDismissal(dismissed);
         }
     }
 

@@ -93,6 +93,6 @@ class ErasureController {
     @Operation(summary = "Cancels an erasure after its current step")
     @PostMapping("/erasures/{id}/cancel")
     ErasureView cancelErasure(@PathVariable UUID id) {
-        return erasures.cancel(id, CurrentOperator.actingAs(null));
+        return erasures.cancel(id, CurrentOperator.auditName());
     }
 }

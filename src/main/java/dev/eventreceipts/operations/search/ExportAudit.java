@@ -33,6 +33,6 @@ public class ExportAudit {
                 .replace("\0", "");
         // The filter is stored as the outcome, because the entry's target is indexed and so cannot be long.
         String outcome = filter.isEmpty() ? "everything" : filter;
-        database.runInWriteTransaction(() -> audit.add(CurrentOperator.actingAs(null), "export", list, null, outcome));
+        database.runInWriteTransaction(() -> audit.add(CurrentOperator.auditName(), "export", list, null, outcome));
     }
 }

@@ -63,7 +63,7 @@ final class ListenerLimitsReader {
         }
     }
 
-    /** Null if the attribute is empty. */
+    /** Parses a number from 1 to {@code max}; null if the attribute is empty. */
     private static @Nullable Integer parseCount(String attribute, String text, int max) {
         if (text.isEmpty()) {
             return null;

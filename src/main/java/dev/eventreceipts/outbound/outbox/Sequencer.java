@@ -143,7 +143,7 @@ public class Sequencer {
     /**
      * Records that the consumer has ordered messages. They can remain after the order was removed from its contract.
      */
-    public void noteOrderedMessages(String consumer) {
+    public void markAsOrdered(String consumer) {
         consumersWithOrderedMessages.add(consumer);
     }
 
@@ -165,7 +165,7 @@ public class Sequencer {
         if (due.isEmpty()) {
             return Progress.NONE;
         }
-        noteOrderedMessages(consumer);
+        markAsOrdered(consumer);
         if (lock.get().isEmpty()) { // Another instance holds the lock, or the row does not exist yet.
             pipeline.update(insertLockRow, Map.of("consumer", consumer));
             return Progress.BLOCKED;

@@ -52,17 +52,18 @@ final class TenantCircuitBreakers {
         return result.withTargetAvailable();
     }
 
-    /** Returns empty if a request may be sent now. */
+    /** Returns the result of an attempt that the open breaker blocks; empty if a request may be sent now. */
     private synchronized Optional<AttemptResult> holdBack(String tenant) {
         Outage outage = outages.get(tenant);
         if (outage == null || outage.failures < FAILURES_UNTIL_OPEN) {
             return Optional.empty();
         }
-        boolean isProbeDue = !clock.instant().isBefore(outage.nextProbeAt);
-        if (isProbeDue) { // Postpone the next trial request by the timeout, so that it cannot overlap with this one.
-            outages.put(tenant, new Outage(outage.failures, clock.instant().plus(timeout), outage.heldBack));
+        if (clock.instant().isBefore(outage.nextProbeAt)) {
+            return Optional.of(outage.heldBack);
         }
-        return isProbeDue ? Optional.empty() : Optional.of(outage.heldBack);
+        // Postpone the next probe by the timeout, so that it cannot overlap with this one.
+        outages.put(tenant, new Outage(outage.failures, clock.instant().plus(timeout), outage.heldBack));
+        return Optional.empty();
     }
 
     private synchronized void requestEnded(String tenant, AttemptResult result) {

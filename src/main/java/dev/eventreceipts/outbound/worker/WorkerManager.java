@@ -117,7 +117,7 @@ public class WorkerManager implements SmartLifecycle, HealthIndicator {
         workers.put(consumer, worker);
     }
 
-    /** Empty if this instance does not have the target. */
+    /** The target of this name; empty if this instance does not have it. */
     private Optional<Target> findTarget(@Nullable String name) {
         return senders.byTarget().keySet().stream()
                 .filter(target -> target.name().equals(name))
@@ -166,7 +166,7 @@ public class WorkerManager implements SmartLifecycle, HealthIndicator {
             case EXPIRED_LEASES -> worker.expireLeases();
             case RESUMED -> worker.retryAfterResume();
             case KEY_CHECKS -> {
-                sequencer.noteOrderedMessages(due.consumer());
+                sequencer.markAsOrdered(due.consumer());
                 worker.wakeUp();
             }
         }

@@ -2,6 +2,7 @@ package dev.eventreceipts.support.security;
 
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.authentication.AnonymousAuthenticationToken;
 import org.springframework.security.core.Authentication;
@@ -36,8 +37,14 @@ public final class CurrentOperator {
     }
 
     /**
-     * The name for the audit log: the operator who is logged in. If no credentials are configured, it is the name in
-     * the request, or else {@code anonymous}.
+     * The name for the audit log: the operator who is logged in, or {@code anonymous} if no credentials are configured.
+     */
+    public static String auditName() {
+        return Objects.requireNonNullElse(currentName(), "anonymous");
+    }
+
+    /**
+     * Like {@link #auditName}, for a request that may name an operator. That name is used if nobody is logged in.
      *
      * @param operator the name in the request; null if it has none
      * @throws ProblemException with 400 if the request names somebody other than the operator who is logged in
@@ -45,7 +52,7 @@ public final class CurrentOperator {
     public static String actingAs(@Nullable String operator) {
         String current = currentName();
         if (operator == null) {
-            return current == null ? "anonymous" : current;
+            return auditName();
         }
         ProblemType.INVALID_PARAMETER.throwIf(
                 current != null && !current.equals(operator),

@@ -282,7 +282,7 @@ class RedeliveryIntegrationTests {
         @Test
         void strangersWrongSignaturesDoNotHoldBackRedeliveries() {
             List<String> missed = miss(3);
-            missed.forEach(any -> activity().noteWrongCredentials("github"));
+            missed.forEach(any -> activity().recordWrongCredentials("github"));
             activity().run();
             jdbc().update(
                             "update event_receipts_producer set failure_from = ?",
@@ -297,7 +297,7 @@ class RedeliveryIntegrationTests {
 
         @Test
         void gapFromBeforeTheFirstUseStaysOpen() {
-            noteMissing(ago(Duration.ofHours(3)));
+            recordGap(ago(Duration.ofHours(3)));
 
             check();
 
@@ -307,7 +307,7 @@ class RedeliveryIntegrationTests {
         @Test
         void gapStaysOpenIfAKnownEventWasAnsweredWith503() {
             String partlyStored = github.send("issues", opened());
-            noteMissing(Instant.now());
+            recordGap(Instant.now());
             github.override(request -> new Response(200, Map.of(), """
                     [{"id":1,"guid":"%s","delivered_at":"%s","redelivery":false,"status_code":503,"event":"push"}]""".formatted(partlyStored, Instant.now())));
 
@@ -466,8 +466,8 @@ class RedeliveryIntegrationTests {
             return activity().findGaps("github").stream().findFirst();
         }
 
-        private void noteMissing(Instant time) {
-            activity().noteMissing("github", GapCause.DATABASE_UNAVAILABLE, time, time);
+        private void recordGap(Instant time) {
+            activity().recordGap("github", GapCause.DATABASE_UNAVAILABLE, time, time);
         }
 
         private ProducerActivity activity() {
