@@ -236,6 +236,8 @@ class IncidentPagesBrowserTests {
 
     private void open(String path, String... expected) {
         browser.get("http://127.0.0.1:" + running.port() + "/console" + path);
+        // On a busy machine, get() has returned before the page was complete.
+        await().until(() -> "complete".equals(browser.executeScript("return document.readyState")));
         assertThat(text()).contains(expected);
     }
 
