@@ -1,7 +1,6 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.ledger.EventOutcome;
-import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.operations.search.EventRow;
@@ -172,10 +171,6 @@ class EventPages {
                 .replaceQueryParam("shown");
         url.replaceQueryParam(parameter, values);
         return "?" + Objects.toString(url.build().getQuery(), "");
-    }
-
-    static List<List<EventRow>> byEvent(List<StoredReceipt> receipts) {
-        return group(receipts.stream().map(EventRow::of).toList());
     }
 
     /** Puts the rows of each event together, sorted by consumer. */

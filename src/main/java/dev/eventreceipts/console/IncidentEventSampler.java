@@ -5,6 +5,7 @@ import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
+import dev.eventreceipts.operations.search.RejectionFilter;
 import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.query.Search;
 import java.util.List;
@@ -33,22 +34,17 @@ class IncidentEventSampler {
     }
 
     List<Rejection> newest(IncidentCause cause) {
-        return searchOpen(cause).read(NEWEST).items();
+        return searchOpen(cause.filter()).withPayloads("input").read(NEWEST).items();
     }
 
     /** Returns the oldest open rejections, which a replay would process first. */
     Stream<Rejection> oldest(IncidentCause cause) {
-        return rejections
-                .search()
-                .where(cause.wholeIncident().openRejections())
-                .withPayloads("input")
-                .oldestFirst()
-                .stream()
+        return searchOpen(cause.wholeIncident()).withPayloads("input").oldestFirst().stream()
                 .limit(MAX_PREVIEW);
     }
 
-    private Search<Rejection> searchOpen(IncidentCause cause) {
-        return rejections.search().where(cause.filter().openRejections()).withPayloads("input");
+    private Search<Rejection> searchOpen(RejectionFilter filter) {
+        return rejections.search().where(filter.openRejections());
     }
 
     boolean isBatch(Rejection rejection) {
@@ -57,7 +53,7 @@ class IncidentEventSampler {
 
     /** The ids of the incident's oldest rejected events. Events without an id are left out. */
     List<String> findIds(IncidentCause cause) {
-        return rejections.search().where(cause.wholeIncident().openRejections()).oldestFirst().stream()
+        return searchOpen(cause.wholeIncident()).oldestFirst().stream()
                 .limit(MAX_IDS)
                 .flatMap(rejection ->
                         Stream.ofNullable(rejection.event().abbreviated().id()))

@@ -8,7 +8,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -296,13 +295,7 @@ final class EventValidator {
 
     /** The version that the provider's definition has found in the webhook; null if it names none. */
     private @Nullable JsonNode readProviderVersion() {
-        String version = Objects.toString(raw.attributes().get(ValidEvent.SCHEMA_VERSION), null);
-        if (version == null) {
-            return null;
-        }
-        return ValidEvent.isVersionNumber(version)
-                ? JsonNodeFactory.instance.numberNode(Long.parseLong(version))
-                : JsonNodeFactory.instance.stringNode(version);
+        return toVersion(raw.attributes().get(ValidEvent.SCHEMA_VERSION), ValidEvent::isVersionNumber);
     }
 
     /**
@@ -310,11 +303,15 @@ final class EventValidator {
      * string, because binary mode has only strings, and the mode must not change the version.
      */
     private @Nullable JsonNode readVersionInExtension(Map<String, Object> extensions) {
-        String version = Objects.toString(extensions.get(rules.schemaVersion().extension()), null);
-        if (version == null) {
+        return toVersion(extensions.get(rules.schemaVersion().extension()), DIGITS.asMatchPredicate());
+    }
+
+    private static @Nullable JsonNode toVersion(@Nullable Object attribute, Predicate<String> isNumber) {
+        if (attribute == null) {
             return null;
         }
-        return DIGITS.matcher(version).matches()
+        String version = attribute.toString();
+        return isNumber.test(version)
                 ? JsonNodeFactory.instance.numberNode(Long.parseLong(version))
                 : JsonNodeFactory.instance.stringNode(version);
     }

@@ -126,24 +126,14 @@ public record ValidEvent(
 
     /** This event with other data, as bytes and as JSON. */
     public ValidEvent withData(byte[] bytes, JsonNode value) {
-        return new ValidEvent(
-                id,
-                source,
-                type,
-                subject,
-                time,
-                dataschema,
-                datacontenttype,
-                extensions,
-                bytes,
-                value,
-                schemaVersion,
-                isVersionFromExtension,
-                recordKey);
+        return with(id, bytes, value);
     }
 
-    /** This event with another id. */
     public ValidEvent withId(String id) {
+        return with(id, data, json);
+    }
+
+    private ValidEvent with(String id, byte @Nullable [] data, JsonNode json) {
         return new ValidEvent(
                 id,
                 source,

@@ -105,7 +105,6 @@ public record ContractPart(
         return false;
     }
 
-    /** Whether this part reads a field of this name. */
     public boolean readsField(String name) {
         return reads.stream().anyMatch(field -> field.name().equals(name));
     }

@@ -14,7 +14,6 @@ public record Contracts(List<ConsumerContract> all) {
         all = List.copyOf(all);
     }
 
-    /** The contract of a consumer. */
     public Optional<ConsumerContract> find(String consumer) {
         return all.stream().filter(contract -> contract.id().equals(consumer)).findFirst();
     }

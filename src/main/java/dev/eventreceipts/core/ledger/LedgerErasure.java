@@ -11,7 +11,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 
 /**
@@ -25,7 +24,6 @@ public class LedgerErasure {
             "id as event_key, source, event_id, type, subject, extensions, request, record_key";
 
     private final SqlWriter writer;
-    private final JdbcClient jdbc;
 
     public record StoredEvent(
             UUID eventKey,
@@ -50,7 +48,6 @@ public class LedgerErasure {
 
     LedgerErasure(Database database) {
         this.writer = database.shared();
-        this.jdbc = JdbcClient.create(writer.jdbc());
     }
 
     /**
@@ -64,7 +61,7 @@ public class LedgerErasure {
                         over (order by id desc rows between unbounded preceding and 1 preceding) as bytes_before
                     from (select * from event_receipts_event where id < ? order by id desc limit ?) e) measured
                 where coalesce(bytes_before, 0) < ? order by id desc""";
-        return jdbc.sql(select.formatted(COLUMNS))
+        return writer.sql(select.formatted(COLUMNS))
                 .params(eventKey, limit, Sized.MAX_PAYLOAD_BYTES)
                 .query(StoredEvent.class)
                 .list();
@@ -95,7 +92,8 @@ public class LedgerErasure {
     }
 
     private List<StoredEvent> findEvents(String data, String condition, Object... parameters) {
-        return jdbc.sql("select %s, %s as data from event_receipts_event where %s".formatted(COLUMNS, data, condition))
+        return writer.sql(
+                        "select %s, %s as data from event_receipts_event where %s".formatted(COLUMNS, data, condition))
                 .params(parameters)
                 .query(StoredEvent.class)
                 .list();

@@ -79,7 +79,6 @@ public record ReceiptView(
         return Links.to("/receipts/" + id);
     }
 
-    /** This receipt with more duplicates counted. */
     ReceiptView plusDuplicates(long more, boolean differed, Instant now) {
         return new ReceiptView(
                 id,

@@ -165,10 +165,6 @@ public class StoredReceipt implements Sized {
         return lastDuplicateAt;
     }
 
-    public boolean inputDiffered() {
-        return inputDiffered;
-    }
-
     public String href() {
         return view().href();
     }

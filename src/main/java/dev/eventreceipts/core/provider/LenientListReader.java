@@ -1,7 +1,5 @@
 package dev.eventreceipts.core.provider;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import dev.eventreceipts.core.cloudevent.StrictJson;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,7 +55,7 @@ final class LenientListReader {
      * @return null if there is no such list, or if the text around it is not strict JSON
      */
     static @Nullable JsonNode parse(byte[] body, JsonPointer list, List<String> nested) {
-        String text = new String(body, ISO_8859_1);
+        String text = ByteStrings.of(body);
         List<JsonNode> items = new ArrayList<>();
         try (JsonParser parser = LENIENT.createParser(text.toCharArray())) {
             if (moveTo(list, parser) != JsonToken.START_ARRAY) {
@@ -67,10 +65,10 @@ final class LenientListReader {
             while (parser.nextToken() != JsonToken.END_ARRAY) {
                 int start = (int) parser.currentTokenLocation().getCharOffset();
                 parser.skipChildren().finishToken();
-                byte[] item = text.substring(start, endOfToken(parser)).getBytes(ISO_8859_1);
+                byte[] item = ByteStrings.toBytes(text.substring(start, endOfToken(parser)));
                 items.add(Objects.requireNonNullElseGet(StrictJson.parse(item), () -> parseOdd(item, nested)));
             }
-            JsonNode json = StrictJson.parse((before + "]" + text.substring(endOfToken(parser))).getBytes(ISO_8859_1));
+            JsonNode json = StrictJson.parse(ByteStrings.toBytes(before + "]" + text.substring(endOfToken(parser))));
             if (json != null && json.at(list) instanceof ArrayNode empty) {
                 empty.addAll(items);
                 return json;
@@ -102,13 +100,13 @@ final class LenientListReader {
      */
     static byte[] restore(JsonNode event, byte[] json) {
         Map<String, String> items = new HashMap<>();
-        findIn(event).forEach(item -> items.put(item.toString(), new String(item.binaryValue(), ISO_8859_1)));
-        return items.isEmpty()
-                ? json
-                : BASE64_STRING
-                        .matcher(new String(json, ISO_8859_1))
-                        .replaceAll(found -> Matcher.quoteReplacement(items.getOrDefault(found.group(), found.group())))
-                        .getBytes(ISO_8859_1);
+        findIn(event).forEach(item -> items.put(item.toString(), ByteStrings.of(item.binaryValue())));
+        if (items.isEmpty()) {
+            return json;
+        }
+        return ByteStrings.toBytes(BASE64_STRING
+                .matcher(ByteStrings.of(json))
+                .replaceAll(found -> Matcher.quoteReplacement(items.getOrDefault(found.group(), found.group()))));
     }
 
     static boolean containsOddItems(JsonNode json) {

@@ -41,7 +41,6 @@ final class QueryStrings {
         });
     }
 
-    /** The parameters that have none of these names. */
     static String withoutNames(@Nullable String query, Predicate<String> names) {
         return select(query, parameter -> !names.test(decode(parameter).getKey()));
     }

@@ -126,7 +126,6 @@ public class RejectionQueries {
         return found;
     }
 
-    /** The event types of open rejections. */
     public List<String> findOpenTypes(Limit limit) {
         return jdbc.sql("""
                         select distinct type from event_receipts_rejection

@@ -17,7 +17,6 @@ public class InvalidContractException extends RuntimeException {
         this.problem = problem;
     }
 
-    /** Where the error is. */
     public String place() {
         return place;
     }

@@ -119,9 +119,7 @@ class DeliveryController {
         List<Header> headers = new ArrayList<>();
         for (String name : Collections.list(request.getHeaderNames())) {
             if (Delivery.isEventHeader(name)) {
-                for (var values = request.getHeaders(name); values.hasMoreElements(); ) {
-                    headers.add(new Header(name, values.nextElement()));
-                }
+                Collections.list(request.getHeaders(name)).forEach(value -> headers.add(new Header(name, value)));
             }
         }
         return headers;

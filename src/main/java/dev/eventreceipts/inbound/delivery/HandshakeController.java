@@ -4,7 +4,6 @@ import dev.eventreceipts.core.producer.ProducerRegistry;
 import io.swagger.v3.oas.annotations.Hidden;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.ResponseEntity;
@@ -35,12 +34,13 @@ class HandshakeController {
         // (CloudEvents webhooks 1.0.2 section 4).
         ResponseEntity.HeadersBuilder<?> response = ResponseEntity.ok().header(HttpHeaders.ALLOW, "POST, OPTIONS");
         if (origin != null) {
-producers.findByOrigin(origin).ifPresent(producer -> {
-            response.header("WebHook-Allowed-Origin", origin);
-            response.header(
-                    "WebHook-Allowed-Rate", Objects.toString(producer.access().eventsPerMinute(), "*"));
-        });
-}
+            producers.findByOrigin(origin).ifPresent(producer -> {
+                response.header("WebHook-Allowed-Origin", origin);
+                response.header(
+                        "WebHook-Allowed-Rate",
+                        Objects.toString(producer.access().eventsPerMinute(), "*"));
+            });
+        }
         return response.build();
     }
 }

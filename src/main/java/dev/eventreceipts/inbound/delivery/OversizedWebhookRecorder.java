@@ -56,7 +56,8 @@ class OversizedWebhookRecorder {
     void store(Provider provider, long length) {
         oversized.increment();
         String name = provider.name();
-        if (!rates.computeIfAbsent(name, any -> newBucket()).tryConsume(1)) {
+        Bucket rate = rates.computeIfAbsent(name, any -> Buckets.refilledGradually(MAX_PER_MINUTE, MAX_PER_MINUTE));
+        if (!rate.tryConsume(1)) {
             return;
         }
         if (logLimits.computeIfAbsent(name, any -> new LogLimit()).tryAcquire()) {
@@ -69,9 +70,5 @@ class OversizedWebhookRecorder {
         var rejection = new ReadResult.Invalid(List.of(CloudEventReader.TOO_LARGE), event);
         receipts.record(List.of(new Candidate.Invalid(Delivery.tooLarge(name), rejection)), ReceiptRepository.TIMEOUT);
         trafficCounter.add(Measure.REJECTED, name, 1);
-    }
-
-    private static Bucket newBucket() {
-        return Buckets.refilledGradually(MAX_PER_MINUTE, MAX_PER_MINUTE);
     }
 }

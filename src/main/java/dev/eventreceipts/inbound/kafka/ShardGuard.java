@@ -143,15 +143,11 @@ final class ShardGuard {
     }
 
     private Optional<FirstRead> find() {
-        return database
-                .shared()
-                .jdbc()
-                .query(
-                        "select shard, partitions, owner from event_receipts_topic where name = ?",
-                        (row, number) -> new FirstRead(row.getString(1), row.getInt(2), row.getString(3)),
-                        topic.name())
-                .stream()
-                .findFirst();
+        return database.shared()
+                .sql("select shard, partitions, owner from event_receipts_topic where name = ?")
+                .param(topic.name())
+                .query((row, number) -> new FirstRead(row.getString(1), row.getInt(2), row.getString(3)))
+                .optional();
     }
 
     /** Inserts the topic's row unless another instance has already done so, and returns the stored row. */

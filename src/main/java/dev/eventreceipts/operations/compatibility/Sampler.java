@@ -20,7 +20,7 @@ import java.util.UUID;
  * receipts with the same month, consumer, source, type, version and shape (JSON structure). The check therefore covers
  * every shape of the data, even a shape that only one event has.
  */
-final class Sampler {
+record Sampler(Traffic traffic, LedgerQueries ledgerQueries, Instant from, Position end) {
 
     /**
      * The most groups of receipts ({@link ReceiptKind}s) that are sampled, because each needs its own SQL statements.
@@ -35,18 +35,6 @@ final class Sampler {
 
     /** A sample has at most this many of the newest receipts of each {@link ReceiptKind}, and as many random ones. */
     private static final int MAX_OF_KIND = 100;
-
-    private final Traffic traffic;
-    private final LedgerQueries ledgerQueries;
-    private final Instant from;
-    private final Position end;
-
-    Sampler(Traffic traffic, LedgerQueries ledgerQueries, Instant from, Position end) {
-        this.traffic = traffic;
-        this.ledgerQueries = ledgerQueries;
-        this.from = from;
-        this.end = end;
-    }
 
     /**
      * The receipts to try. The random ones are from a whole month, so some may lie outside the period.

@@ -138,17 +138,13 @@ class MessageController {
                     "The consumer %s has no target. Add deliver-to to a contract with this id, or dismiss the message."
                             .formatted(message.consumer()));
         }
-        if (decision == Decision.RESEND && message.receipt().lacksData()) {
-            throw new ProblemException(
-                    ProblemType.MESSAGE_NOT_IN_STATE, "Retention or an erasure has removed the event's data.");
-        }
+        ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
+                decision.isResend() && message.receipt().lacksData(),
+                "Retention or an erasure has removed the event's data.");
         decision.requireAppliesTo(message.outcome());
         int changed = decisions.decide(List.of(id), toCommand(decision, List.of(message.outcome()), request));
-        if (changed == 0) {
-            throw new ProblemException(
-                    ProblemType.MESSAGE_NOT_IN_STATE,
-                    "The message is being sent, or has just changed. Check its outcome.");
-        }
+        ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
+                changed == 0, "The message is being sent, or has just changed. Check its outcome.");
         return getMessage(id);
     }
 
@@ -219,11 +215,9 @@ class MessageController {
 
     private Command toCommand(Decision decision, List<EventOutcome> outcomes, @Nullable DecisionRequest body) {
         DecisionRequest request = Objects.requireNonNullElse(body, DecisionRequest.EMPTY);
-        if (decision == Decision.RESEND && !Boolean.TRUE.equals(request.processAgain)) {
-            throw new ProblemException(
-                    ProblemType.INVALID_PARAMETER,
-                    DecisionService.RESEND_WARNING + " If you want that, add \"processAgain\": true.");
-        }
+        ProblemType.INVALID_PARAMETER.throwIf(
+                decision.isResend() && !Boolean.TRUE.equals(request.processAgain),
+                DecisionService.RESEND_WARNING + " If you want that, add \"processAgain\": true.");
         return new Command(
                 decision, outcomes, messages.now(), CurrentOperator.actingAs(request.operator), request.reason);
     }

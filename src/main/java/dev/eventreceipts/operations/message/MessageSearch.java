@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
 import org.springframework.stereotype.Component;
 
-/** Lists the messages that match a filter. */
 @Component
 public class MessageSearch {
 

@@ -56,11 +56,7 @@ class ReplayPreviewService {
      * @throws ProblemException with 400 if no contract declares the consumer
      */
     ReplayPreview preview(EventFilter filter) {
-        return preview(filter.before(clock.instant()), COUNTING_TIME);
-    }
-
-    ReplayPreview preview(EventFilter filter, Duration timeLimit) {
-        return preview(filter, timeLimit, item -> true);
+        return preview(filter.before(clock.instant()), COUNTING_TIME, item -> true);
     }
 
     ReplayPreview preview(EventFilter filter, Duration timeLimit, Predicate<Item> isCounted) {

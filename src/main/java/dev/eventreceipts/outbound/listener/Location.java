@@ -11,29 +11,27 @@ import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
-/** A location in the event that is being read. All locations in one event report to the same list of violations. */
-final class Location {
+/**
+ * A location in the event that is being read. All locations in one event report to the same list of violations.
+ *
+ * @param data the event's whole data
+ * @param fields what the contract has found for the parameter's own properties; empty at a nested location
+ * @param reported the violations by their reason, so that the same mistake in each item of a list is reported once
+ * @param field the components that lead here, such as {@code lines.amount}; empty for the listener's record itself
+ */
+record Location(
+        String consumer,
+        JsonNode data,
+        Map<String, Found> fields,
+        Map<String, Violation> reported,
+        Copies copies,
+        String field,
+        JsonPointer pointer) {
 
     private static final int MAX_MESSAGE_LENGTH = 200;
 
     /** Limits the total size of the {@link Copies}, as a multiple of the size of the event's data. */
     private static final int MAX_COPY_FACTOR = 10;
-
-    private final String consumer;
-    private final JsonNode data;
-
-    /** What the contract has found for the parameter's own properties; empty at a nested location. */
-    private final Map<String, Found> fields;
-
-    /** The violations by their reason, so that the same mistake in each item of a list is reported once. */
-    private final Map<String, Violation> violations;
-
-    private final Copies copies;
-
-    /** The components that lead here, such as {@code lines.amount}; empty for the listener's record itself. */
-    private final String field;
-
-    private final JsonPointer pointer;
 
     /**
      * The total length of the values that nested properties with {@code @At} have read. Each item of a list gets its
@@ -50,32 +48,6 @@ final class Location {
     /** The location of a listener's record. */
     Location(String consumer, JsonNode data, Map<String, Found> fields, JsonPointer pointer) {
         this(consumer, data, fields, new LinkedHashMap<>(), new Copies(), "", pointer);
-    }
-
-    private Location(
-            String consumer,
-            JsonNode data,
-            Map<String, Found> fields,
-            Map<String, Violation> violations,
-            Copies copies,
-            String field,
-            JsonPointer pointer) {
-        this.consumer = consumer;
-        this.data = data;
-        this.fields = fields;
-        this.violations = violations;
-        this.copies = copies;
-        this.field = field;
-        this.pointer = pointer;
-    }
-
-    /** The event's whole data. */
-    JsonNode data() {
-        return data;
-    }
-
-    JsonPointer pointer() {
-        return pointer;
     }
 
     boolean isNested() {
@@ -106,12 +78,12 @@ final class Location {
     /** Descends to a component of the record that is being read. */
     Location component(String name, JsonPointer at) {
         return new Location(
-                consumer, data, Map.of(), violations, copies, field.isEmpty() ? name : field + "." + name, at);
+                consumer, data, Map.of(), reported, copies, field.isEmpty() ? name : field + "." + name, at);
     }
 
     /** Descends to an item of the list that is being read. */
     Location item(int index) {
-        return new Location(consumer, data, Map.of(), violations, copies, field, pointer.appendIndex(index));
+        return new Location(consumer, data, Map.of(), reported, copies, field, pointer.appendIndex(index));
     }
 
     /**
@@ -119,7 +91,7 @@ final class Location {
      * it.
      */
     Location mapValue() {
-        return new Location(consumer, data, Map.of(), violations, copies, field, pointer.appendProperty("*"));
+        return new Location(consumer, data, Map.of(), reported, copies, field, pointer.appendProperty("*"));
     }
 
     void reportMissing() {
@@ -171,10 +143,10 @@ final class Location {
     private void report(Reason reason, String name, String problem) {
         String location = pointer.matches() ? "the whole data" : pointer.toString();
         var violation = new Violation(reason, name, "%s reads %s, which %s.".formatted(consumer, location, problem));
-        violations.putIfAbsent(violation.code(), violation.at(pointer.toString()));
+        reported.putIfAbsent(violation.code(), violation.at(pointer.toString()));
     }
 
     List<Violation> violations() {
-        return List.copyOf(violations.values());
+        return List.copyOf(reported.values());
     }
 }

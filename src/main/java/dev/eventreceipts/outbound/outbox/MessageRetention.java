@@ -37,17 +37,12 @@ public class MessageRetention implements FreeTexts {
      * returns the ids of those messages.
      */
     public List<UUID> releaseFinished(int limit) {
-        List<UUID> finished = findFinishedHolding(limit);
-        updates.releaseDataIfFinished(finished);
-        return finished;
-    }
-
-    /** Returns messages that have finished, but still keep their events' expired data from being removed. */
-    private List<UUID> findFinishedHolding(int limit) {
         String select = """
                 select receipt from event_receipts_outbox where retains_data = true and %s
                 order by retains_data, state limit ?""";
-        return jdbc.queryForList(select.formatted(MessageState.IS_FINISHED_SQL), UUID.class, limit);
+        List<UUID> finished = jdbc.queryForList(select.formatted(MessageState.IS_FINISHED_SQL), UUID.class, limit);
+        updates.releaseDataIfFinished(finished);
+        return finished;
     }
 
     /** Returns those of the messages that keep their events' expired data from being removed. */
@@ -79,14 +74,10 @@ public class MessageRetention implements FreeTexts {
         return jdbc.queryForList(select.formatted(states), UUID.class, limit);
     }
 
-    /** Returns those of the messages that are unfinished. */
-    private List<UUID> findUnfinished(List<UUID> receipts) {
-        String select = "select receipt from event_receipts_outbox where receipt = any(?) and %s is not true";
-        return jdbc.queryForList(select.formatted(MessageState.IS_FINISHED_SQL), UUID.class, SqlValues.ids(receipts));
-    }
-
     public int countUnfinished(List<UUID> receipts) {
-        return findUnfinished(receipts).size();
+        String select = "select receipt from event_receipts_outbox where receipt = any(?) and %s is not true";
+        return jdbc.queryForList(select.formatted(MessageState.IS_FINISHED_SQL), UUID.class, SqlValues.ids(receipts))
+                .size();
     }
 
     /**

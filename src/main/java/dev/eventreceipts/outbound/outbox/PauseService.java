@@ -10,6 +10,7 @@ import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -117,12 +118,8 @@ public class PauseService implements SmartInitializingSingleton {
 
     /** When the consumer was resumed; empty unless its backoff has yet to be skipped. */
     Optional<Instant> findUnfinishedResume(String consumer) {
-        return jdbc
-                .query(
-                        "select changed_at from event_receipts_pause where consumer = ? and retry_due",
-                        (row, number) -> SqlValues.readInstant(row, "changed_at"),
-                        consumer)
-                .stream()
+        String sql = "select changed_at from event_receipts_pause where consumer = ? and retry_due";
+        return jdbc.query(sql, (row, number) -> SqlValues.readInstant(row, "changed_at"), consumer).stream()
                 .findFirst();
     }
 
@@ -171,12 +168,9 @@ public class PauseService implements SmartInitializingSingleton {
      * catch up.
      */
     public Set<String> findPausedOrJustResumed() {
-        return jdbc
-                .query(
-                        "select consumer from event_receipts_pause where paused or changed_at > current_timestamp - interval '1' minute",
-                        (row, number) -> row.getString(1))
-                .stream()
-                .collect(Collectors.toSet());
+        String sql =
+                "select consumer from event_receipts_pause where paused or changed_at > current_timestamp - interval '1' minute";
+        return new HashSet<>(jdbc.queryForList(sql, String.class));
     }
 
     public boolean wasPausedSince(String consumer, Instant time) {

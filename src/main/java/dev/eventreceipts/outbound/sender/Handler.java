@@ -29,7 +29,6 @@ public interface Handler {
         void run() throws Exception;
     }
 
-    /** A recorded event with its receipt. */
     record Input(Receipt receipt, ValidEvent event) {}
 
     /**

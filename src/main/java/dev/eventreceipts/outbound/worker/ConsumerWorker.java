@@ -177,10 +177,7 @@ final class ConsumerWorker {
     }
 
     private boolean isDone() {
-        if (isAbandoned) {
-            return true;
-        }
-        return isStopping && !hasWorkLeft();
+        return isAbandoned || (isStopping && !hasWorkLeft());
     }
 
     /**

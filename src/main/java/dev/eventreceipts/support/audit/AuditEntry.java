@@ -22,9 +22,16 @@ public class AuditEntry {
 
     private Instant at;
     private String operator;
+
+    /** Such as {@code replay} or {@code dismiss}. */
     private String action;
+
     private String target;
+
+    /** The reason that the operator gave. */
     private @Nullable String reason;
+
+    /** Such as {@code dismissed}, or the reason why a replay was rejected. */
     private String outcome;
 
     @SuppressWarnings("NullAway.Init")
@@ -34,32 +41,8 @@ public class AuditEntry {
         return id;
     }
 
-    public Instant at() {
+    Instant at() {
         return at;
-    }
-
-    public String operator() {
-        return operator;
-    }
-
-    /** Such as {@code replay} or {@code dismiss}. */
-    public String action() {
-        return action;
-    }
-
-    /** A link to what the action changed. */
-    public String target() {
-        return Links.to(target);
-    }
-
-    /** The reason that the operator gave. */
-    public @Nullable String reason() {
-        return reason;
-    }
-
-    /** Such as {@code dismissed}, or the reason why a replay was rejected. */
-    public String outcome() {
-        return outcome;
     }
 
     /**
@@ -78,6 +61,6 @@ public class AuditEntry {
 
     @JsonValue
     public View view() {
-        return new View(at, operator, action, target(), reason, outcome);
+        return new View(at, operator, action, Links.to(target), reason, outcome);
     }
 }

@@ -52,7 +52,6 @@ public final class Rows<T> {
         this.table = table;
     }
 
-    /** Adds a column. */
     public <V> Rows<T> column(String name, Class<V> type, Function<T, @Nullable V> value) {
         columns.add(new Column<>(name, type, value));
         return this;

@@ -110,7 +110,6 @@ public class JobService {
         return repository.findLockedById(id).filter(job -> job.kind().equals(kind.name()));
     }
 
-    /** The jobs of one type that are running. */
     public List<Job> findRunning(JobKind<?> kind) {
         return jobRunner.findRunning().stream()
                 .filter(job -> job.kind().equals(kind.name()))

@@ -68,7 +68,6 @@ public final class Search<T> {
         this.positionOf = positionOf;
     }
 
-    /** Adds a condition. */
     public Search<T> where(Specification<T> condition) {
         filter = filter.and(condition);
         return this;

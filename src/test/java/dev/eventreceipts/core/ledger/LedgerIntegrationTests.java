@@ -295,7 +295,7 @@ class LedgerIntegrationTests {
             StoredReceipt stored = receipt(first);
             assertThat(stored.duplicates()).isEqualTo(2);
             assertThat(stored.lastDuplicateAt()).isNotNull();
-            assertThat(stored.inputDiffered()).isFalse();
+            assertThat(stored.view().inputDiffered()).isFalse();
             assertThat(JSON.writeValueAsString(stored))
                     .isEqualTo(JSON.writeValueAsString(third.receipts().get(0).receipt()));
             assertThat(stored.event().data()).asString(StandardCharsets.UTF_8).contains("paid");
@@ -326,7 +326,7 @@ class LedgerIntegrationTests {
             for (int n = 0; n < 20; n++) {
                 assertThat(receipt(first.get(n)))
                         .returns(Math.max(n, 1L), StoredReceipt::duplicates)
-                        .returns(n == 0, StoredReceipt::inputDiffered);
+                        .returns(n == 0, found -> found.view().inputDiffered());
             }
         }
 
@@ -412,7 +412,7 @@ class LedgerIntegrationTests {
             RecordingResult result = record(paidWithUnreadMember(id));
 
             assertThat(result.state()).isEqualTo(DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED);
-            assertThat(receipt(result).inputDiffered()).isTrue();
+            assertThat(receipt(result).view().inputDiffered()).isTrue();
             assertThat(count("event")).isEqualTo(1);
         }
 

@@ -156,7 +156,7 @@ class EventReplayIntegrationTests {
             declare("invoices", "types: [order.late]");
 
             ReplayPreview stopped = previews.preview(
-                    new Selection.EventFilter("invoices", source, null, null, null, null), Duration.ZERO);
+                    new Selection.EventFilter("invoices", source, null, null, null, null), Duration.ZERO, item -> true);
 
             assertThat(stopped.complete()).isFalse();
             assertThat(stopped.total()).isLessThan(12);
