@@ -31,11 +31,11 @@ final class EntryNames {
             .toList();
 
     /**
-     * Matches a property key as the user wrote it, such as {@code event-receipts.producers.stripe.secrets}. Group 1 is
-     * the map's key, and group 2 is the entry's name. Names in brackets do not match.
+     * Matches a property key as the user wrote it, such as {@code event-receipts.producers.stripe.secrets}. Names in
+     * brackets do not match.
      */
-    private static final Pattern WRITTEN_KEY =
-            Pattern.compile("(?i)(event.?receipts\\.(?:producers|operators|targets|topics))\\.([^.\\[]+).*");
+    private static final Pattern WRITTEN_KEY = Pattern.compile(
+            "(?i)(?<map>event.?receipts\\.(?:producers|operators|targets|topics))\\.(?<name>[^.\\[]+).*");
 
     /**
      * Matches environment variables such as {@code EVENT_RECEIPTS_PRODUCERS_…}. Spring binds single values with the
@@ -77,9 +77,10 @@ final class EntryNames {
                     "Rename it to EVENTRECEIPTS_" + variable.group(1) + ".");
         }
         Matcher key = WRITTEN_KEY.matcher(writtenKey);
-        if (key.matches() && !key.group(2).matches("\\w[\\w-]*")) {
-            throw sources.mistake(key.group(1) + " has a name with special characters. Put the whole name in brackets,"
-                    + " as in \"[ann@example.com]\"");
+        if (key.matches() && !key.group("name").matches("\\w[\\w-]*")) {
+            throw sources.mistake(
+                    key.group("map") + " has a name with special characters. Put the whole name in brackets,"
+                            + " as in \"[ann@example.com]\"");
         }
     }
 

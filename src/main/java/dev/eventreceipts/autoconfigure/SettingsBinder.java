@@ -66,7 +66,7 @@ public final class SettingsBinder {
 
         UnknownKeyHandler knownKeys = new UnknownKeyHandler();
         RECORDS.forEach(type -> binder.bind(prefix(type), Bindable.of(type), knownKeys));
-        knownKeys.requireNoOthers(binder);
+        knownKeys.rejectUnknownKeys(binder);
 
         ValueCheckHandler checks = new ValueCheckHandler(sources, entries, overrides);
         try {

@@ -88,7 +88,7 @@ final class StartupLog {
         warnAboutContracts();
         warnAboutSources();
         producers.providers().forEach(StartupLog::describeForwarding);
-        if (!isOpen && hostDatabase.isForTrials()) {
+        if (!isOpen && hostDatabase.isH2()) {
             LOG.warn(HostDatabase.TRIAL_WARNING);
         }
     }

@@ -46,7 +46,7 @@ final class UnknownKeyHandler implements BindHandler {
      * Fails startup if a key below {@code event-receipts} is unknown. Call this after all properties records have been
      * bound with this handler, because several of them share that prefix.
      */
-    void requireNoOthers(Binder binder) {
+    void rejectUnknownKeys(Binder binder) {
         try {
             binder.bind(PREFIX, Bindable.of(Object.class), noUnboundElements);
         } catch (BindException e) {

@@ -101,9 +101,9 @@ class IncidentDiagnosis {
     @Nullable
     ConsumerContract contractOf(IncidentCause cause) {
         return contracts.freshIfAvailable().all().stream()
-                .filter(each -> cause.consumer().isEmpty()
-                        ? !cause.type().isEmpty() && each.subscribesTo(cause.type(), cause.producer())
-                        : each.id().equals(cause.consumer()))
+                .filter(contract -> cause.consumer().isEmpty()
+                        ? !cause.type().isEmpty() && contract.subscribesTo(cause.type(), cause.producer())
+                        : contract.id().equals(cause.consumer()))
                 .findFirst()
                 .orElse(null);
     }

@@ -16,7 +16,7 @@ import tools.jackson.databind.node.StringNode;
  */
 record NewVersionAdvice(ConsumerContract contract, ValidEvent event) {
 
-    private static final String UNKNOWN = "<new version>";
+    private static final String VERSION_PLACEHOLDER = "<new version>";
     private static final int MAX_LENGTH = 300;
 
     /** The annotation of a second method. It repeats the listener's {@code from}, in which methods must not differ. */
@@ -33,7 +33,7 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event) {
     /** The entry for {@code accepts} in a contract file. */
     public String entry() {
         if (isAccepted()) {
-            return "- { version: %s }".formatted(UNKNOWN);
+            return "- { version: %s }".formatted(VERSION_PLACEHOLDER);
         }
         JsonNode version = contract.identifyVersion(event);
         return version.isNumber()
@@ -41,7 +41,7 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event) {
                 : "- { version: <unused number>, name: %s }".formatted(quote(version.asString()));
     }
 
-    /** The present {@code when}, as a listener or a contract file writes it. */
+    /** The current {@code when}, as a listener or a contract file writes it. */
     public String when(boolean isListener) {
         List<Condition> conditions = contract.partFor(event).when();
         return isListener ? "when = " + toAttribute(conditions) : "when: [" + quoteAll(conditions) + "]";
@@ -49,7 +49,7 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event) {
 
     private String versionForListener() {
         if (isAccepted()) {
-            return UNKNOWN;
+            return VERSION_PLACEHOLDER;
         }
         JsonNode version = contract.identifyVersion(event);
         // In a listener, "2" stands for the number, so only a pattern matches the string.

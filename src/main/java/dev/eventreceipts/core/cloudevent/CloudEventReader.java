@@ -242,7 +242,7 @@ public final class CloudEventReader {
                 String pointer = "/" + i;
                 invalid.violations().stream()
                         .limit(EventValidator.MAX_VIOLATIONS - violations.size())
-                        .forEach(each -> violations.add(each.at(pointer)));
+                        .forEach(violation -> violations.add(violation.at(pointer)));
             }
         }
         return violations.isEmpty() ? Valid.ofBatch(items) : new Invalid(violations, firstInvalid);

@@ -64,8 +64,9 @@ public record ConsumerContract(
     public static ConsumerContract combine(List<ConsumerContract> contracts) {
         return contracts
                 .get(0)
-                .withParts(
-                        contracts.stream().flatMap(each -> each.parts.stream()).toList());
+                .withParts(contracts.stream()
+                        .flatMap(contract -> contract.parts.stream())
+                        .toList());
     }
 
     /** A copy of this contract for a listener method that reads the whole body. */

@@ -59,7 +59,7 @@ final class ContractEvaluator {
             // The event counts as version 1, but its dataschema shows that it has another, unknown version.
             return reject(accepted.dataschemaMismatch(contract.id()));
         }
-        if (match.overlooksDataschema(event) && versions.stream().anyMatch(each -> each.dataschema() != null)) {
+        if (match.overlooksDataschema(event) && versions.stream().anyMatch(version -> version.dataschema() != null)) {
             return rejectUndeclaredDataschema();
         }
         if (lacksAvroSchema(accepted)) {

@@ -66,14 +66,14 @@ final class DuplicateRule {
         return new Fingerprints(null, byConsumer);
     }
 
-    static boolean isDuplicate(Candidate.Valid event, KnownReceipt receipt) {
-        boolean hasEqualHash = receipt.hasContentOf(event) || receipt.hasFingerprintOf(event);
-        ProviderDefinition provider = event.provider();
+    static boolean isDuplicate(Candidate.Valid candidate, KnownReceipt receipt) {
+        boolean hasEqualHash = receipt.hasContentOf(candidate) || receipt.hasFingerprintOf(candidate);
+        ProviderDefinition provider = candidate.provider();
         if (provider == null) {
             return hasEqualHash;
         }
-        return (hasEqualHash || isCopyInOtherVersion(provider, event, receipt))
-                && hasSameExtensions(provider, event.event(), receipt);
+        return (hasEqualHash || isCopyInOtherVersion(provider, candidate, receipt))
+                && hasSameExtensions(provider, candidate.event(), receipt);
     }
 
     /**

@@ -88,7 +88,9 @@ final class GroupRecorder {
         Map<UUID, NewReceipt> proposed = proposeWithMessages(events, none);
         List<KnownReceipt> inserted = inserter.tryInsert(
                 proposed.values(),
-                events.stream().flatMap(event -> event.tombstoneIds().stream()).toList());
+                events.stream()
+                        .flatMap(candidate -> candidate.tombstoneIds().stream())
+                        .toList());
         KnownReceipts known = inserted.size() == proposed.size() ? none : findExisting(events, events);
         inserted.forEach(known::add);
         receiptTable.forEach(writer, known.missingAmong(proposed.keySet()), known::add);
@@ -103,7 +105,7 @@ final class GroupRecorder {
         KnownReceipts known = new KnownReceipts(events);
         receiptTable.findErased(writer, group, Candidate::tombstoneIds).forEach(known::addErased);
         List<Candidate.Valid> searched = events.stream()
-                .filter(event -> !event.isAcceptedByOnlyConsumer() || known.isErased(event))
+                .filter(candidate -> !candidate.isAcceptedByOnlyConsumer() || known.isErased(candidate))
                 .toList();
         receiptTable.forEachOfEvents(writer, searched, known::add);
         return known;

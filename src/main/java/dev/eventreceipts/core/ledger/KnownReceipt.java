@@ -31,19 +31,20 @@ record KnownReceipt(
     }
 
     /** Whether the event has the same content as the recorded one. Time, extensions and HTTP mode do not count. */
-    boolean hasContentOf(Candidate.Valid event) {
-        return Ids.contentHash(eventKey) == event.contentHash();
+    boolean hasContentOf(Candidate.Valid candidate) {
+        return Ids.contentHash(eventKey) == candidate.contentHash();
     }
 
     /**
      * Whether the event has the recorded one's version. A changed setting can give the same content another version.
      */
-    boolean hasVersionOf(Candidate.Valid event) {
-        return Objects.equals(namedVersion, Objects.toString(event.event().schemaVersion(), null));
+    boolean hasVersionOf(Candidate.Valid candidate) {
+        return Objects.equals(namedVersion, Objects.toString(candidate.event().schemaVersion(), null));
     }
 
-    boolean hasFingerprintOf(Candidate.Valid event) {
-        return fingerprint != null && fingerprint.equals(event.fingerprints().of(view.consumer()));
+    boolean hasFingerprintOf(Candidate.Valid candidate) {
+        return fingerprint != null
+                && fingerprint.equals(candidate.fingerprints().of(view.consumer()));
     }
 
     /** Whether retention or an erasure has removed the event's data, or the values that the consumer read from it. */
@@ -59,7 +60,7 @@ record KnownReceipt(
      * Whether this receipt records that the contract's {@code when} condition skipped an event with exactly this
      * content.
      */
-    boolean hasFiltered(Candidate.Valid event) {
-        return isFiltered() && hasContentOf(event);
+    boolean hasFiltered(Candidate.Valid candidate) {
+        return isFiltered() && hasContentOf(candidate);
     }
 }

@@ -70,9 +70,9 @@ final class KnownReceipts {
     void add(KnownReceipt receipt) {
         ids.add(receipt.id());
         Set<Candidate.Valid> matching = Collections.newSetFromMap(new IdentityHashMap<>(1));
-        for (Candidate.Valid event : events.getOrDefault(Ids.lowest(receipt.id()), List.of())) {
-            if (isErased(event) || DuplicateRule.isDuplicate(event, receipt)) {
-                matching.add(event);
+        for (Candidate.Valid candidate : events.getOrDefault(Ids.lowest(receipt.id()), List.of())) {
+            if (isErased(candidate) || DuplicateRule.isDuplicate(candidate, receipt)) {
+                matching.add(candidate);
             }
         }
         if (!matching.isEmpty()) {
@@ -82,8 +82,8 @@ final class KnownReceipts {
     }
 
     /** Whether the event is a duplicate of the one that has this receipt. */
-    boolean isDuplicate(Candidate.Valid event, KnownReceipt receipt) {
-        return matchingEvents.getOrDefault(receipt.id(), Set.of()).contains(event);
+    boolean isDuplicate(Candidate.Valid candidate, KnownReceipt receipt) {
+        return matchingEvents.getOrDefault(receipt.id(), Set.of()).contains(candidate);
     }
 
     boolean exists(UUID receiptId) {
@@ -102,18 +102,18 @@ final class KnownReceipts {
     }
 
     /** The receipts that any consumer has for exactly this content, in the order of their ids. */
-    List<KnownReceipt> withContentOf(Candidate.Valid event) {
-        return duplicatedBy(event)
-                .filter(receipt -> receipt.hasContentOf(event))
+    List<KnownReceipt> withContentOf(Candidate.Valid candidate) {
+        return duplicatedBy(candidate)
+                .filter(receipt -> receipt.hasContentOf(candidate))
                 .toList();
     }
 
     /** All consumers' receipts of which the event is a duplicate, in the order of their ids. */
-    Stream<KnownReceipt> duplicatedBy(Candidate.Valid event) {
+    Stream<KnownReceipt> duplicatedBy(Candidate.Valid candidate) {
         return receipts
-                .subMap(Ids.lowest(event.contentId()), true, Ids.highest(event.contentId()), true)
+                .subMap(Ids.lowest(candidate.contentId()), true, Ids.highest(candidate.contentId()), true)
                 .values()
                 .stream()
-                .filter(receipt -> isDuplicate(event, receipt));
+                .filter(receipt -> isDuplicate(candidate, receipt));
     }
 }

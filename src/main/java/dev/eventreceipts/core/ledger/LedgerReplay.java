@@ -91,12 +91,12 @@ public class LedgerReplay {
                 .toList();
     }
 
-    private List<NewMessage> messagesOf(Candidate.Valid event) {
-        Instant arrivedAt = Objects.requireNonNullElseGet(event.arrivedAt(), clock::instant);
+    private List<NewMessage> messagesOf(Candidate.Valid candidate) {
+        Instant arrivedAt = Objects.requireNonNullElseGet(candidate.arrivedAt(), clock::instant);
         List<NewMessage> messages = new ArrayList<>();
-        for (Verdict.Accepted verdict : event.acceptances()) {
+        for (Verdict.Accepted verdict : candidate.acceptances()) {
             if (verdict.deliverTo() != null) {
-                messages.add(new NewMessage(event.receiptId(verdict), verdict, event.event(), arrivedAt));
+                messages.add(new NewMessage(candidate.receiptId(verdict), verdict, candidate.event(), arrivedAt));
             }
         }
         return messages;

@@ -57,7 +57,7 @@ final class ReceiptInserter {
         UUID id = candidate instanceof Candidate.Valid valid
                 ? valid.contentId()
                 : ((Candidate.Invalid) candidate).rejectionId();
-        return times.computeIfAbsent(id, first -> now.plus(RecordedEvent.SPACING.multipliedBy(times.size())));
+        return times.computeIfAbsent(id, key -> now.plus(RecordedEvent.SPACING.multipliedBy(times.size())));
     }
 
     /**
@@ -66,15 +66,19 @@ final class ReceiptInserter {
      */
     Map<UUID, NewReceipt> propose(List<Candidate.Valid> events, KnownReceipts known, Instant shareAfter) {
         Map<UUID, NewReceipt> proposed = new LinkedHashMap<>();
-        for (Candidate.Valid event : events) {
-            UUID eventKey = chooseEventKey(event, known, shareAfter);
-            for (Verdict.Accepted verdict : event.acceptances()) {
-                UUID receiptId = event.receiptId(verdict);
-                if (!known.exists(receiptId) && !known.isErased(event)) {
+        for (Candidate.Valid candidate : events) {
+            UUID eventKey = chooseEventKey(candidate, known, shareAfter);
+            for (Verdict.Accepted verdict : candidate.acceptances()) {
+                UUID receiptId = candidate.receiptId(verdict);
+                if (!known.exists(receiptId) && !known.isErased(candidate)) {
                     proposed.putIfAbsent(
                             receiptId,
                             new NewReceipt(
-                                    event, verdict, eventKey, event.delivery().producer(), timeOf(event)));
+                                    candidate,
+                                    verdict,
+                                    eventKey,
+                                    candidate.delivery().producer(),
+                                    timeOf(candidate)));
                 }
             }
         }
@@ -86,18 +90,18 @@ final class ReceiptInserter {
      * event: if another consumer has stored the event after {@code shareAfter}, this is the key of that row, and no
      * second row is inserted.
      */
-    private UUID chooseEventKey(Candidate.Valid event, KnownReceipts known, Instant shareAfter) {
-        for (KnownReceipt other : known.withContentOf(event)) {
+    private UUID chooseEventKey(Candidate.Valid candidate, KnownReceipts known, Instant shareAfter) {
+        for (KnownReceipt other : known.withContentOf(candidate)) {
             boolean isAvailable =
                     !other.dataRemoved() && Ids.timeOf(other.eventKey()).isAfter(shareAfter);
-            boolean wouldLoseRequest = event.delivery().request() != null && !other.hasRequest();
+            boolean wouldLoseRequest = candidate.delivery().request() != null && !other.hasRequest();
             boolean hasSameProducer =
-                    Objects.equals(event.delivery().producer(), other.view().producer());
-            if (isAvailable && hasSameProducer && other.hasVersionOf(event) && !wouldLoseRequest) {
+                    Objects.equals(candidate.delivery().producer(), other.view().producer());
+            if (isAvailable && hasSameProducer && other.hasVersionOf(candidate) && !wouldLoseRequest) {
                 return other.eventKey();
             }
         }
-        return Ids.eventKey(timeOf(event), event.contentHash());
+        return Ids.eventKey(timeOf(candidate), candidate.contentHash());
     }
 
     /**

@@ -182,9 +182,10 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
         }
     }
 
-    private RecordingResult reject(Candidate.Valid event, Violation violation, GroupRecorder recorder) {
-        var invalid = new ReadResult.Invalid(List.of(violation), event.event().summary());
-        return writeAlone(new Candidate.Invalid(event.delivery(), invalid), recorder);
+    private RecordingResult reject(Candidate.Valid candidate, Violation violation, GroupRecorder recorder) {
+        var invalid =
+                new ReadResult.Invalid(List.of(violation), candidate.event().summary());
+        return writeAlone(new Candidate.Invalid(candidate.delivery(), invalid), recorder);
     }
 
     private void afterCommit(List<RecordingResult> results, GroupRecorder recorder) {

@@ -62,7 +62,7 @@ final class ReplayRecorder {
 
         ResultResolver resolver = ResultResolver.forReplay(known, inserter::firstDeliveryOf);
         return events.stream()
-                .map(event -> resolver.decide(event).withNewReceipts(missing.keySet()))
+                .map(candidate -> resolver.decide(candidate).withNewReceipts(missing.keySet()))
                 .toList();
     }
 
@@ -95,18 +95,22 @@ final class ReplayRecorder {
      */
     private Map<UUID, NewReceipt> proposeReplacements(List<Candidate.Valid> events, KnownReceipts known) {
         Map<UUID, NewReceipt> proposed = new HashMap<>();
-        for (Candidate.Valid event : events) {
-            for (Verdict.Accepted verdict : event.acceptances()) {
-                KnownReceipt old = known.get(event.receiptId(verdict));
-                if (old == null || known.isErased(event)) {
+        for (Candidate.Valid candidate : events) {
+            for (Verdict.Accepted verdict : candidate.acceptances()) {
+                KnownReceipt old = known.get(candidate.receiptId(verdict));
+                if (old == null || known.isErased(candidate)) {
                     continue;
                 }
-                boolean isNoLongerFiltered = old.hasFiltered(event) && !verdict.isFiltered();
+                boolean isNoLongerFiltered = old.hasFiltered(candidate) && !verdict.isFiltered();
                 if (isNoLongerFiltered) {
                     proposed.putIfAbsent(
                             old.id(),
                             new NewReceipt(
-                                    event, verdict, old.eventKey(), old.view().producer(), inserter.timeOf(event)));
+                                    candidate,
+                                    verdict,
+                                    old.eventKey(),
+                                    old.view().producer(),
+                                    inserter.timeOf(candidate)));
                 }
             }
         }
@@ -142,6 +146,8 @@ final class ReplayRecorder {
     }
 
     private static List<Candidate.Valid> withConsumers(List<Candidate.Valid> events) {
-        return events.stream().filter(event -> !event.verdicts().isEmpty()).toList();
+        return events.stream()
+                .filter(candidate -> !candidate.verdicts().isEmpty())
+                .toList();
     }
 }

@@ -32,7 +32,7 @@ final class ResultResolver {
             "This source and id are recorded with other content. A new event needs a new id.");
 
     private final KnownReceipts known;
-    private final Function<UUID, Candidate.@Nullable Valid> firstDeliveries;
+    private final Function<UUID, Candidate.@Nullable Valid> firstDeliveryOf;
 
     /** Null in a replay, whose duplicates are not counted. */
     private final @Nullable Instant deliveredAt;
@@ -53,36 +53,33 @@ final class ResultResolver {
 
     private ResultResolver(
             KnownReceipts known,
-            Function<UUID, Candidate.@Nullable Valid> firstDeliveries,
+            Function<UUID, Candidate.@Nullable Valid> firstDeliveryOf,
             @Nullable Instant deliveredAt) {
         this.known = known;
-        this.firstDeliveries = firstDeliveries;
+        this.firstDeliveryOf = firstDeliveryOf;
         this.deliveredAt = deliveredAt;
     }
 
-    /** @param firstDeliveries the candidate that has inserted each new receipt, by receipt id */
+    /** @param firstDeliveryOf the candidate that has inserted each new receipt, by receipt id */
     static ResultResolver forDeliveries(
-            KnownReceipts known, Function<UUID, Candidate.@Nullable Valid> firstDeliveries, Instant now) {
-        return new ResultResolver(known, firstDeliveries, now);
+            KnownReceipts known, Function<UUID, Candidate.@Nullable Valid> firstDeliveryOf, Instant now) {
+        return new ResultResolver(known, firstDeliveryOf, now);
     }
 
-    static ResultResolver forReplay(KnownReceipts known, Function<UUID, Candidate.@Nullable Valid> firstDeliveries) {
-        return new ResultResolver(known, firstDeliveries, null);
+    static ResultResolver forReplay(KnownReceipts known, Function<UUID, Candidate.@Nullable Valid> firstDeliveryOf) {
+        return new ResultResolver(known, firstDeliveryOf, null);
     }
 
     RecordingResult decide(Candidate candidate) {
         if (candidate instanceof Candidate.Invalid invalid) {
-            return new RecordingResult(
-                    invalid.result().event(),
-                    List.of(),
-                    new RecordingResult(invalid.result()).rejections(),
-                    known.isErased(invalid));
+            var result = new RecordingResult(invalid.result());
+            return new RecordingResult(result.event(), List.of(), result.rejections(), known.isErased(invalid));
         }
-        Candidate.Valid event = (Candidate.Valid) candidate;
-        if (known.isErased(event)) {
-            return RecordingResult.ofErasedEvent(event.event().summary(), duplicateForAllConsumers(event));
+        Candidate.Valid valid = (Candidate.Valid) candidate;
+        if (known.isErased(valid)) {
+            return RecordingResult.ofErasedEvent(valid.event().summary(), duplicateForAllConsumers(valid));
         }
-        return event.verdicts().isEmpty() ? decideWithoutConsumers(event) : decideForEachConsumer(event);
+        return valid.verdicts().isEmpty() ? decideWithoutConsumers(valid) : decideForEachConsumer(valid);
     }
 
     /** The duplicates among the candidates that were decided so far. */
@@ -90,15 +87,15 @@ final class ResultResolver {
         return duplicates.values();
     }
 
-    private RecordingResult decideForEachConsumer(Candidate.Valid event) {
+    private RecordingResult decideForEachConsumer(Candidate.Valid candidate) {
         List<Entry> entries = new ArrayList<>();
         List<RejectionDetails> rejections = new ArrayList<>();
-        for (Verdict verdict : event.verdicts()) {
-            KnownReceipt receipt = known.get(event.receiptId(verdict));
-            if (receipt != null && isFirstDelivery(event, receipt)) {
+        for (Verdict verdict : candidate.verdicts()) {
+            KnownReceipt receipt = known.get(candidate.receiptId(verdict));
+            if (receipt != null && isFirstDelivery(candidate, receipt)) {
                 entries.add(Entry.ofFirstDelivery(receipt.view()));
-            } else if (receipt != null && countsAsDuplicate(event, receipt, verdict)) {
-                entries.add(duplicate(event, receipt));
+            } else if (receipt != null && countsAsDuplicate(candidate, receipt, verdict)) {
+                entries.add(duplicate(candidate, receipt));
             } else if (verdict instanceof Verdict.Rejected rejected) {
                 rejections.add(new RejectionDetails(
                         DeliveryState.CONTRACT_UPDATE_REQUIRED, verdict.consumer(), rejected.violations()));
@@ -107,60 +104,62 @@ final class ResultResolver {
             }
         }
         rejections.sort(Comparator.comparing(RejectionDetails::state));
-        return new RecordingResult(event.event().summary(), entries, rejections);
+        return new RecordingResult(candidate.event().summary(), entries, rejections);
     }
 
-    private boolean countsAsDuplicate(Candidate.Valid event, KnownReceipt receipt, Verdict verdict) {
-        return known.isDuplicate(event, receipt) && !isNowRejected(event, receipt, verdict);
+    private boolean countsAsDuplicate(Candidate.Valid candidate, KnownReceipt receipt, Verdict verdict) {
+        return known.isDuplicate(candidate, receipt) && !isNowRejected(candidate, receipt, verdict);
     }
 
     /**
      * Whether a replay finds that the contract now rejects an event that its {@code when} condition skipped before.
      * Such an event gets a rejection, although it has a receipt.
      */
-    private boolean isNowRejected(Candidate.Valid event, KnownReceipt receipt, Verdict verdict) {
+    private boolean isNowRejected(Candidate.Valid candidate, KnownReceipt receipt, Verdict verdict) {
         boolean isReplay = deliveredAt == null;
-        return isReplay && receipt.hasFiltered(event) && verdict instanceof Verdict.Rejected;
+        return isReplay && receipt.hasFiltered(candidate) && verdict instanceof Verdict.Rejected;
     }
 
     /**
      * Decides an event to whose type no consumer subscribes. It is a duplicate if it was recorded earlier, and is
      * rejected otherwise.
      */
-    private RecordingResult decideWithoutConsumers(Candidate.Valid event) {
-        List<Entry> entries = duplicateForAllConsumers(event);
+    private RecordingResult decideWithoutConsumers(Candidate.Valid candidate) {
+        List<Entry> entries = duplicateForAllConsumers(candidate);
         if (!entries.isEmpty()) {
-            return new RecordingResult(event.event().summary(), entries, List.of());
+            return new RecordingResult(candidate.event().summary(), entries, List.of());
         }
-        var rejection = new RejectionDetails(DeliveryState.CONTRACT_UPDATE_REQUIRED, null, List.of(noConsumer(event)));
-        return new RecordingResult(event.event().summary(), List.of(), List.of(rejection));
+        var rejection =
+                new RejectionDetails(DeliveryState.CONTRACT_UPDATE_REQUIRED, null, List.of(noConsumer(candidate)));
+        return new RecordingResult(candidate.event().summary(), List.of(), List.of(rejection));
     }
 
-    private static Violation noConsumer(Candidate.Valid event) {
-        String detail = event.contracts()
+    private static Violation noConsumer(Candidate.Valid candidate) {
+        String detail = candidate
+                .contracts()
                 .findSubscriberOfOtherProducers(
-                        event.event().type(), event.delivery().producer())
+                        candidate.event().type(), candidate.delivery().producer())
                 .map(contract -> contract.id() + " subscribes to this event type, but not from this producer.")
                 .orElse("No consumer accepts this event type.");
         return new Violation(Reason.TYPE_NOT_IN_CONTRACT, detail);
     }
 
     @SuppressWarnings("ReferenceEquality") // Of two equal deliveries, only one has inserted the receipt.
-    private boolean isFirstDelivery(Candidate.Valid event, KnownReceipt receipt) {
-        return firstDeliveries.apply(receipt.id()) == event;
+    private boolean isFirstDelivery(Candidate.Valid candidate, KnownReceipt receipt) {
+        return firstDeliveryOf.apply(receipt.id()) == candidate;
     }
 
-    private List<Entry> duplicateForAllConsumers(Candidate.Valid event) {
-        return known.duplicatedBy(event)
-                .map(receipt -> duplicate(event, receipt))
+    private List<Entry> duplicateForAllConsumers(Candidate.Valid candidate) {
+        return known.duplicatedBy(candidate)
+                .map(receipt -> duplicate(candidate, receipt))
                 .toList();
     }
 
-    private Entry duplicate(Candidate.Valid event, KnownReceipt receipt) {
+    private Entry duplicate(Candidate.Valid candidate, KnownReceipt receipt) {
         if (deliveredAt == null) {
             return Entry.ofDuplicate(receipt.view());
         }
-        DuplicateCount one = new DuplicateCount(receipt.id(), 1, !receipt.hasContentOf(event));
+        DuplicateCount one = new DuplicateCount(receipt.id(), 1, !receipt.hasContentOf(candidate));
         DuplicateCount all = duplicates.merge(receipt.id(), one, DuplicateCount::plus);
         return Entry.ofDuplicate(receipt.view().plusDuplicates(all.times(), all.differed(), deliveredAt));
     }

@@ -14,7 +14,7 @@ import org.springframework.util.Assert;
  */
 public record Shard(int number, int count) {
 
-    private static final Pattern SYNTAX = Pattern.compile("([1-9]\\d{0,3})/([1-9]\\d{0,3})");
+    private static final Pattern SYNTAX = Pattern.compile("(?<number>[1-9]\\d{0,3})/(?<count>[1-9]\\d{0,3})");
 
     private static final String RULE = "shard must be a number and the count of all shards, from 1/4 to 4/4 for four";
 
@@ -28,7 +28,7 @@ public record Shard(int number, int count) {
     public static Shard parse(String text) {
         Matcher parts = SYNTAX.matcher(text);
         Assert.isTrue(parts.matches(), RULE);
-        return new Shard(Integer.parseInt(parts.group(1)), Integer.parseInt(parts.group(2)));
+        return new Shard(Integer.parseInt(parts.group("number")), Integer.parseInt(parts.group("count")));
     }
 
     /** The partitions that belong to this shard, given the topic's total number of partitions. */

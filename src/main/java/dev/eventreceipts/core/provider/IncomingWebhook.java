@@ -161,7 +161,8 @@ public final class IncomingWebhook {
         Map<String, String> values = new HashMap<>();
         references.stream()
                 .filter(Reference::isOuterValue)
-                .forEach(each -> values.put(each.name(), readOuterValue(each).strip()));
+                .forEach(reference ->
+                        values.put(reference.name(), readOuterValue(reference).strip()));
         values.values().removeIf(String::isEmpty);
         var request = new IncomingWebhook(headers, query, url, body, values);
         request.json = json();

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 public final class ProviderTimeParser {
 
     private static final Pattern WITH_OFFSET = Pattern.compile(
-            "(\\d{4}-\\d\\d-\\d\\d)[T ](\\d\\d:\\d\\d:\\d\\d(?:\\.\\d++)?+) ?(?:Z|UTC|([+-]\\d\\d):?(\\d\\d)?)");
+            "(?<date>\\d{4}-\\d\\d-\\d\\d)[T ](?<time>\\d\\d:\\d\\d:\\d\\d(?:\\.\\d++)?+) ?(?:Z|UTC|(?<hours>[+-]\\d\\d):?(?<minutes>\\d\\d)?)");
 
     private ProviderTimeParser() {}
 
@@ -21,7 +21,9 @@ public final class ProviderTimeParser {
         if (!time.matches()) {
             return text;
         }
-        String offset = time.group(3) == null ? "Z" : time.group(3) + ":" + Objects.toString(time.group(4), "00");
-        return time.group(1) + "T" + time.group(2) + offset;
+        String offset = time.group("hours") == null
+                ? "Z"
+                : time.group("hours") + ":" + Objects.toString(time.group("minutes"), "00");
+        return time.group("date") + "T" + time.group("time") + offset;
     }
 }

@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Template {
 
-    /** Matches a section in brackets, or the text up to the next bracket. */
+    /** Matches a section in brackets, whose content is group 1, or the text up to the next bracket. */
     private static final Pattern SECTION = Pattern.compile("\\[([^\\[\\]]*)]|\\[?[^\\[]*");
 
-    private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}\"]+?)(?:(!?=)([^{}\"]*))?}");
+    private static final Pattern PLACEHOLDER =
+            Pattern.compile("\\{(?<references>[^{}\"]+?)(?:(?<operator>!?=)(?<operand>[^{}\"]*))?}");
 
     private final String text;
     private final List<Section> sections;
@@ -94,15 +95,18 @@ public final class Template {
         return placeholders.stream().anyMatch(each -> each.is(kind));
     }
 
-    /** The fixed text before the placeholder with this index, and after the previous placeholder. */
+    /**
+     * The fixed text before the placeholder with this index, and after the previous placeholder. If a section ends
+     * between them, that text is in two parts.
+     */
     String textBefore(int index) {
         StringBuilder fixed = new StringBuilder();
-        int next = 0;
+        int first = 0; // The index of the section's first placeholder.
         for (Section section : sections) {
             for (int i = 0; i < section.texts.size(); i++) {
-                fixed.append(next + i == index ? section.texts.get(i) : "");
+                fixed.append(first + i == index ? section.texts.get(i) : "");
             }
-            next += section.placeholders.size();
+            first += section.placeholders.size();
         }
         return fixed.toString();
     }
@@ -153,12 +157,13 @@ public final class Template {
             int end = 0;
             for (Matcher found = PLACEHOLDER.matcher(text); found.find(); end = found.end()) {
                 texts.add(text.substring(end, found.start()));
-                List<Reference> alternatives = Stream.of(found.group(1).split("\\|"))
+                List<Reference> alternatives = Stream.of(
+                                found.group("references").split("\\|"))
                         .map(Reference::parse)
                         .toList();
-                Condition condition = found.group(2) == null
-                        ? null
-                        : new Condition(found.group(2).equals("="), found.group(3));
+                String operator = found.group("operator");
+                Condition condition =
+                        operator == null ? null : new Condition(operator.equals("="), found.group("operand"));
                 placeholders.add(new Placeholder(found.group(), alternatives, condition));
             }
             texts.add(text.substring(end));
@@ -224,7 +229,8 @@ public final class Template {
             List<String> names = alternatives.stream().map(Reference::name).toList();
             Kind first = names.isEmpty() ? Kind.HEADER : alternatives.get(0).kind();
             boolean isValue = first == Kind.POINTER || first == Kind.PARAMETER || is(Kind.FIELDS);
-            return (is(Kind.BODY) ? "" : isValue ? "value " : "header ") + String.join(" or ", names);
+            String noun = isValue ? "value " : "header ";
+            return (is(Kind.BODY) ? "" : noun) + String.join(" or ", names);
         }
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** How a signature or a secret is written: fixed text around one encoding, as in {@code sha256={hex}}. */
 public final class ValueFormat {
 
-    private static final Pattern SYNTAX = Pattern.compile("([^{}]*)\\{([^{}]*)}([^{}]*)");
+    private static final Pattern SYNTAX = Pattern.compile("(?<prefix>[^{}]*)\\{(?<encoding>[^{}]*)}(?<suffix>[^{}]*)");
 
     private final String text;
     private final String prefix;
@@ -24,9 +24,9 @@ public final class ValueFormat {
         Matcher parts = SYNTAX.matcher(text);
         boolean isValid = parts.matches();
         this.text = text;
-        this.prefix = isValid ? parts.group(1) : "";
-        this.encoding = isValid ? parts.group(2) : "";
-        this.suffix = isValid ? parts.group(3) : "";
+        this.prefix = isValid ? parts.group("prefix") : "";
+        this.encoding = isValid ? parts.group("encoding") : "";
+        this.suffix = isValid ? parts.group("suffix") : "";
         this.inList = Pattern.compile(
                 "(?<![^,; ])" + Pattern.quote(prefix) + "([\\w+/=-]++)" + Pattern.quote(suffix) + "(?![^,; ])");
     }

@@ -23,12 +23,12 @@ public record History(String consumer, List<Revision> revisions) {
      * Finds the first {@link Revision} that stored the contract with this hash. Its number shows which of two contracts
      * is newer, even if the older one is deployed again.
      *
-     * @param declaration see {@link Declaration#hash}
+     * @param hash see {@link Declaration#hash}
      */
-    public Optional<Revision> findFirst(String declaration) {
+    public Optional<Revision> findFirstWithHash(String hash) {
         return revisions.stream()
                 .filter(revision -> !revision.isEnd())
-                .filter(revision -> revision.source().declaration().equals(declaration))
+                .filter(revision -> revision.source().declaration().equals(hash))
                 .findFirst();
     }
 }

@@ -96,7 +96,7 @@ class ListenerIdCheck implements SmartInitializingSingleton {
         localContracts
                 .declarations()
                 .forEach((id, declaration) -> known.history(id)
-                        .findFirst(declaration.hash())
+                        .findFirstWithHash(declaration.hash())
                         .filter(first -> declaration.isListener()
                                 && !first.source().origin().equals(declaration.origin()))
                         .ifPresent(first -> database.runInWriteTransaction(() -> revisions.updateOrigin(declaration))));

@@ -46,7 +46,7 @@ class LocalContractRegistry implements MeterBinder {
     Map<String, String> hashes() {
         return declarations.entrySet().stream()
                 .collect(Collectors.toMap(
-                        Map.Entry::getKey, each -> each.getValue().hash()));
+                        Map.Entry::getKey, entry -> entry.getValue().hash()));
     }
 
     Contracts current() {

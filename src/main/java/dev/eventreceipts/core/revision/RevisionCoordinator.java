@@ -236,7 +236,7 @@ class RevisionCoordinator implements SmartLifecycle {
                 .max(Instant::compareTo)
                 .orElse(Instant.MIN);
         while (hasInactiveDeclaration(cache)
-                && running.stream().anyMatch(each -> !each.heartbeatAt().isAfter(start))) {
+                && running.stream().anyMatch(instance -> !instance.heartbeatAt().isAfter(start))) {
             pause();
             running = synchronize();
         }
@@ -279,7 +279,7 @@ class RevisionCoordinator implements SmartLifecycle {
     /** Sends a heartbeat, and updates the stored contracts to match what the running instances declare. */
     private List<Instance> synchronize() {
         List<Instance> running = heartbeat(false);
-        running.forEach(each -> listenerIds.warnAboutSharedIds(instances.ownApplication(), each.metadata()));
+        running.forEach(instance -> listenerIds.warnAboutSharedIds(instances.ownApplication(), instance.metadata()));
         if (!findDueChanges(cache.histories, running).isEmpty()) {
             writeDueChanges();
         }

@@ -48,7 +48,7 @@ record RevisionRules(
     /** The change that is due for a consumer; empty if there is none. */
     Optional<Change> findDueChange(History history) {
         Declaration declared = localDeclarations.get(history.consumer());
-        if (declared != null && history.findFirst(declared.hash()).isEmpty()) {
+        if (declared != null && history.findFirstWithHash(declared.hash()).isEmpty()) {
             Source source = new Source(declared.hash(), declared.origin(), declared.isListener(), null);
             String reason = history.active().isEmpty() ? "added" : "changed";
             return activate(history, declared.text(), declared.contract().schemas(), source, reason);
@@ -56,7 +56,7 @@ record RevisionRules(
         List<Optional<Revision>> declaredRevisions = running.stream()
                 .map(instance -> instance.metadata().declarations().get(history.consumer()))
                 .filter(Objects::nonNull)
-                .map(history::findFirst)
+                .map(history::findFirstWithHash)
                 .toList();
         if (declaredRevisions.stream().anyMatch(Optional::isEmpty)) {
             return Optional.empty(); // Another instance is about to add its declaration.
@@ -75,7 +75,7 @@ record RevisionRules(
         if (active != null && activeDeclaration.equals(newest.source().declaration())) {
             return active.undeclaredSince() == null ? Optional.empty() : Optional.of(new CancelEnd());
         }
-        boolean isRollback = history.findFirst(activeDeclaration)
+        boolean isRollback = history.findFirstWithHash(activeDeclaration)
                 .filter(first -> first.number() > newest.number())
                 .isPresent();
         String reason = (isRollback ? "rolled back to" : "declared again as in") + " revision " + newest.number();

@@ -61,7 +61,7 @@ class RevisionTable {
                         row.getBoolean("is_listener"),
                         row.getString("host")),
                 row.getString("reason"),
-                row.getObject("undeclared_since") == null ? null : SqlValues.readInstant(row, "undeclared_since"));
+                SqlValues.readNullableInstant(row, "undeclared_since"));
     }
 
     /**

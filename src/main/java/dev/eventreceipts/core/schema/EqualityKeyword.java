@@ -23,7 +23,7 @@ final class EqualityKeyword extends AbstractKeyword {
     static final EqualityKeyword CONST = new EqualityKeyword("const", JsonValues::same);
 
     static final EqualityKeyword ENUM = new EqualityKeyword(
-            "enum", (allowed, value) -> allowed.valueStream().anyMatch(each -> JsonValues.same(each, value)));
+            "enum", (allowed, value) -> allowed.valueStream().anyMatch(node -> JsonValues.same(node, value)));
 
     /** Finds equal items by sorting. The library hashes them, which took 11 s for 228 KB of items with one hash. */
     static final EqualityKeyword UNIQUE_ITEMS = new EqualityKeyword("uniqueItems", (unique, value) -> {

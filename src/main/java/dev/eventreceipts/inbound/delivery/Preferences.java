@@ -19,8 +19,9 @@ record Preferences(Map<String, String> values) {
     private static final String QUOTED = "\"(?:[^\"\\\\]++|\\\\.)*+\"?+";
 
     /** Matches one preference: its name, its value, and the parameters up to the next comma outside quotes. */
-    private static final Pattern PREFERENCE = Pattern.compile(
-            "([^\\s,;=\"]++)\\s*+(?:=\\s*+(QUOTED|[^\\s,;\"]*+))?+(?:QUOTED|[^,\"]++)*+".replace("QUOTED", QUOTED));
+    private static final Pattern PREFERENCE =
+            Pattern.compile("(?<name>[^\\s,;=\"]++)\\s*+(?:=\\s*+(?<value>QUOTED|[^\\s,;\"]*+))?+(?:QUOTED|[^,\"]++)*+"
+                    .replace("QUOTED", QUOTED));
 
     private static final Pattern OUTER_QUOTES = Pattern.compile("^\"|\"$");
 
@@ -36,8 +37,8 @@ record Preferences(Map<String, String> values) {
         for (String header : headers) {
             Matcher preference = PREFERENCE.matcher(header);
             while (preference.find()) {
-                String value = preference.group(2) == null ? "" : unquote(preference.group(2));
-                values.putIfAbsent(preference.group(1).toLowerCase(Locale.ROOT), value);
+                String value = preference.group("value") == null ? "" : unquote(preference.group("value"));
+                values.putIfAbsent(preference.group("name").toLowerCase(Locale.ROOT), value);
             }
         }
         return new Preferences(values);

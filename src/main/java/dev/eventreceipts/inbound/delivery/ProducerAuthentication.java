@@ -311,7 +311,7 @@ public class ProducerAuthentication {
      */
     private void rejectTokenOfOtherEndpoint(HttpServletRequest request, List<? extends Producer> candidates) {
         List<Producer> others = producers.all().stream()
-                .filter(each -> !candidates.contains(each))
+                .filter(producer -> !candidates.contains(producer))
                 .toList();
         for (String token : readTokens(request)) {
             findOwner(token, others).ifPresent(owner -> {

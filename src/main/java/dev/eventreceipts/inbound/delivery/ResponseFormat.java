@@ -38,9 +38,9 @@ final class ResponseFormat implements WebMvcConfigurer {
     @SuppressWarnings("removal") // Spring Boot 4.0.0 does not have its successor, configureMessageConvertersList.
     public void extendMessageConverters(List<HttpMessageConverter<?>> converters) {
         if (mapper.isEnabled(SerializationFeature.INDENT_OUTPUT)) {
-            converters.replaceAll(each -> each instanceof JacksonJsonHttpMessageConverter
+            converters.replaceAll(converter -> converter instanceof JacksonJsonHttpMessageConverter
                     ? new JacksonJsonHttpMessageConverter(mapper)
-                    : each);
+                    : converter);
         }
     }
 }

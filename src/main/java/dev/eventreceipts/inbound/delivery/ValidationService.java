@@ -57,7 +57,7 @@ public class ValidationService {
     Envelopes checkEnvelopes(List<Delivery> deliveries) {
         return new Envelopes(
                 deliveries.stream()
-                        .map(each -> new Checked(each, validate(each)))
+                        .map(delivery -> new Checked(delivery, validate(delivery)))
                         .toList(),
                 true);
     }

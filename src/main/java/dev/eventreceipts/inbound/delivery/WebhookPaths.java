@@ -101,7 +101,7 @@ public class WebhookPaths {
             host.context()
                     .getBeansOfType(HandlerMapping.class)
                     .values()
-                    .forEach(each -> requireUnmapped(provider, each));
+                    .forEach(mapping -> requireUnmapped(provider, mapping));
         }
     }
 

@@ -57,7 +57,7 @@ final class BrokerInspector {
     /** @throws CompletionException unless the leader of each partition answers */
     void requireLeaders(List<TopicPartition> partitions) {
         Map<TopicPartition, OffsetSpec> latest =
-                partitions.stream().collect(Collectors.toMap(each -> each, each -> OffsetSpec.latest()));
+                partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest()));
         toFuture(connect()
                         .listOffsets(latest, new ListOffsetsOptions().timeoutMs(TIMEOUT_MILLIS))
                         .all())

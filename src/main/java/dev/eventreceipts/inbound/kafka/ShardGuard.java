@@ -79,8 +79,8 @@ final class ShardGuard {
                     .formatted(partitions, shard.count()));
         }
         List<String> owners = committed.entrySet().stream()
-                .filter(each -> each.getKey().topic().equals(topic.name()) && each.getValue() != null)
-                .map(each -> each.getValue().metadata())
+                .filter(entry -> entry.getKey().topic().equals(topic.name()) && entry.getValue() != null)
+                .map(entry -> entry.getValue().metadata())
                 .filter(StringUtils::hasText)
                 .toList();
         Optional<FirstRead> known = find();

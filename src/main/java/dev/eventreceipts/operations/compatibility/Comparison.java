@@ -130,7 +130,7 @@ final class Comparison {
                     reaching,
                     Objects.requireNonNullElse(current.deliverTo(), current.id()),
                     lost.entrySet().stream()
-                            .map(each -> String.format(Locale.US, "%,d %s", each.getValue(), each.getKey()))
+                            .map(entry -> String.format(Locale.US, "%,d %s", entry.getValue(), entry.getKey()))
                             .collect(Collectors.joining(", "))));
         }
         if (othersRejected > 0) {

@@ -121,7 +121,7 @@ public class IncidentService {
     public Optional<Incident> findOpen(RejectionCause cause) {
         watcher.refresh();
         return table.findOpen().stream()
-                .filter(each -> each.cause().equals(RejectionGroupService.incidentOf(cause)))
+                .filter(incident -> incident.cause().equals(RejectionGroupService.incidentOf(cause)))
                 .findFirst();
     }
 

@@ -186,7 +186,8 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
     public boolean isResending(String consumer) {
         return jobs.findRunning(this).stream()
                 .map(job -> job.selection(this))
-                .anyMatch(each -> each.command.decision == Decision.RESEND && consumer.equals(each.filter.consumer()));
+                .anyMatch(selection ->
+                        selection.command.decision == Decision.RESEND && consumer.equals(selection.filter.consumer()));
     }
 
     /** Rejects a resend that would also repeat correct results, or that would run the faulty code again. */

@@ -79,7 +79,7 @@ public record MessageFilter(
         values.put("source", source);
         values.values().removeIf(Objects::isNull);
         return values.entrySet().stream()
-                .map(each -> each.getKey() + "=" + encode(String.valueOf(each.getValue())))
+                .map(entry -> entry.getKey() + "=" + encode(String.valueOf(entry.getValue())))
                 .collect(Collectors.joining("&"));
     }
 

@@ -52,13 +52,13 @@ class MissingTargetFinder {
     void reportMisspeltTargets() {
         List<String> withTarget = contracts.freshIfAvailable().consumersWithTarget();
         Set<MissingTarget> missing = Set.copyOf(findAmong(withTarget).values());
-        for (MissingTarget each : missing) {
-            if (!reported.contains(each)) {
+        for (MissingTarget target : missing) {
+            if (!reported.contains(target)) {
                 log.warn(
                         "Events of the consumer {} cannot be delivered: {}. {}",
-                        each.consumer(),
-                        each.cause(),
-                        each.fix());
+                        target.consumer(),
+                        target.cause(),
+                        target.fix());
             }
         }
         reported = missing;

@@ -181,12 +181,12 @@ public final class DryRun {
      * rejection, so that later replays preserve the order of arrival, and the current replay does not find it again.
      */
     private NewRejection toNewRejection(int index, RejectionDetails rejected) {
-        Candidate.Valid event = input.validEvents().get(index);
+        Candidate.Valid candidate = input.validEvents().get(index);
         Instant firstSeenAt = input.arrivalOf(index).minus(1, ChronoUnit.MICROS);
-        List<String> offeredTo = Stream.concat(rejection.offeredTo().stream(), event.consumers().stream())
+        List<String> offeredTo = Stream.concat(rejection.offeredTo().stream(), candidate.consumers().stream())
                 .distinct()
                 .toList();
-        return event.toRejection(rejected, firstSeenAt, event.delivery(), offeredTo);
+        return candidate.toRejection(rejected, firstSeenAt, candidate.delivery(), offeredTo);
     }
 
     /**

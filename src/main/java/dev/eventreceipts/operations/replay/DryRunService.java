@@ -118,8 +118,9 @@ public class DryRunService {
         Map<UUID, List<Recording>> recordings = findRecordings(inputs);
         List<DryRun> runs = new ArrayList<>();
         for (StoredInput input : inputs) {
-            List<RecordingResult> own =
-                    input.validEvents().stream().map(event -> results.next()).toList();
+            List<RecordingResult> own = input.validEvents().stream()
+                    .map(candidate -> results.next())
+                    .toList();
 
             runs.add(new DryRun(input, own, recordings, rejectionStore::findUnresolved));
         }

@@ -90,14 +90,14 @@ class EventReplayer {
     /**
      * One event of a replay.
      *
-     * @param event with the verdict of the one consumer
+     * @param candidate the event, with the verdict of the one consumer
      * @param hasOwnRejection whether the event comes from an open rejection of this consumer
      * @param result what the ledger has decided, or would decide
      */
-    record Item(Candidate.Valid event, boolean hasOwnRejection, RecordingResult result) {
+    record Item(Candidate.Valid candidate, boolean hasOwnRejection, RecordingResult result) {
 
         UUID receiptId() {
-            return event.receiptIds().get(0);
+            return candidate.receiptIds().get(0);
         }
 
         /**
@@ -105,16 +105,17 @@ class EventReplayer {
          * API versions have the same key.
          */
         UUID countingKey() {
-            return isRejected() ? event.contentId() : receiptId();
+            return isRejected() ? candidate.contentId() : receiptId();
         }
 
         /** Whether the gap has interrupted the subscription to this event's type and producer. */
         boolean isConcernedBy(SubscriptionGap gap) {
-            return gap.concerns(event.event().type(), event.delivery().producer());
+            return gap.concerns(candidate.event().type(), candidate.delivery().producer());
         }
 
         private boolean arrivedDuring(SubscriptionGap gap) {
-            return !arrivalOf(event).isBefore(gap.from()) && arrivalOf(event).isBefore(gap.to());
+            return !arrivalOf(candidate).isBefore(gap.from())
+                    && arrivalOf(candidate).isBefore(gap.to());
         }
 
         /** See {@link ReplayJob#results}. */
@@ -140,7 +141,7 @@ class EventReplayer {
          */
         private boolean lacksMessage() {
             boolean hasTarget =
-                    event.verdicts().get(0) instanceof Verdict.Accepted accepted && accepted.deliverTo() != null;
+                    candidate.verdicts().get(0) instanceof Verdict.Accepted accepted && accepted.deliverTo() != null;
             return hasTarget && receipts().anyMatch(receipt -> receipt.outcome() == EventOutcome.RECORDED);
         }
 
@@ -158,10 +159,10 @@ class EventReplayer {
         // Store the rejections first, because the receipt of a corrected event resolves only an earlier rejection.
         storeRejections(predicted);
         Iterator<RecordingResult> results = ledgerReplay
-                .replay(predicted.stream().map(Item::event).toList())
+                .replay(predicted.stream().map(Item::candidate).toList())
                 .iterator();
         List<Item> replayed = predicted.stream()
-                .map(item -> new Item(item.event, item.hasOwnRejection, results.next()))
+                .map(item -> new Item(item.candidate, item.hasOwnRejection, results.next()))
                 .toList();
         storeRejections(replayed); // A concurrent delivery may have used an id for different content.
         resolver.resolveWherePossible(page.rejected());
@@ -179,7 +180,8 @@ class EventReplayer {
     List<Item> findUnprocessed(MergedPage page, ConsumerContract consumer, Contracts snapshot) {
         List<Item> unprocessed = dryRun(page, consumer, snapshot).stream()
                 .filter(this::isUnprocessed)
-                .filter(item -> !consumer.forwards() || item.event.delivery().request() != null)
+                .filter(item ->
+                        !consumer.forwards() || item.candidate.delivery().request() != null)
                 .toList();
         Map<UUID, List<Rejection>> earlier = findRejections(unprocessed, consumer);
         return unprocessed.stream()
@@ -235,7 +237,7 @@ class EventReplayer {
      */
     private boolean isCovered(Item item, Map<UUID, List<Rejection>> earlier) {
         UUID key = Ids.lowest(item.receiptId());
-        String type = item.event.event().type();
+        String type = item.candidate.event().type();
         List<Resolution> resolutions = findResolutions(earlier, key, type, isConflict(item.label()));
         if (item.isRejected() && !resolutions.isEmpty()) {
             return true;
@@ -259,7 +261,7 @@ class EventReplayer {
      * under a new id for another consumer, the key is derived from the provider's original id.
      */
     private UUID originalKey(Item item) {
-        return Ids.lowest(item.event.withOriginalId().contentId());
+        return Ids.lowest(item.candidate.withOriginalId().contentId());
     }
 
     private static boolean isConflict(String reason) {
@@ -285,12 +287,12 @@ class EventReplayer {
                 .filter(each -> consumer.subscribesTo(
                         each.event().type(), each.delivery().producer()))
                 .sorted(Comparator.comparing(EventReplayer::arrivalOf))
-                .forEach(event -> byContent.putIfAbsent(event.contentId(), event));
+                .forEach(candidate -> byContent.putIfAbsent(candidate.contentId(), candidate));
         List<Candidate.Valid> events = List.copyOf(byContent.values());
 
         Iterator<RecordingResult> results = ledgerReplay.dryRun(events).iterator();
         return events.stream()
-                .map(event -> new Item(event, withOwnRejection.contains(event.contentId()), results.next()))
+                .map(candidate -> new Item(candidate, withOwnRejection.contains(candidate.contentId()), results.next()))
                 .toList();
     }
 
@@ -342,7 +344,7 @@ class EventReplayer {
      * before its event, so that the current replay does not find it again.
      */
     private NewRejection toRejection(Item item) {
-        Candidate.Valid rejected = item.event();
+        Candidate.Valid rejected = item.candidate();
         String producer = rejected.delivery().producer();
         List<String> subscribers = rejected.contracts().all().stream()
                 .filter(contract -> contract.subscribesTo(rejected.event().type(), producer))
@@ -359,17 +361,17 @@ class EventReplayer {
      * Returns the delivery to store in the event's rejection. An event that was read from the ledger has no delivery
      * any more, so one is built from the event.
      */
-    private static Delivery toInput(Candidate.Valid event) {
-        Delivery delivery = event.delivery();
+    private static Delivery toInput(Candidate.Valid candidate) {
+        Delivery delivery = candidate.delivery();
         if (!delivery.headers().isEmpty()) {
             return delivery;
         }
-        return CloudEventWriter.toReadableDelivery(event.event(), delivery.producer())
+        return CloudEventWriter.toReadableDelivery(candidate.event(), delivery.producer())
                 .withTrace(delivery.trace())
                 .withRequest(delivery.request());
     }
 
-    private static Instant arrivalOf(Candidate.Valid event) {
-        return Objects.requireNonNull(event.arrivedAt());
+    private static Instant arrivalOf(Candidate.Valid candidate) {
+        return Objects.requireNonNull(candidate.arrivedAt());
     }
 }

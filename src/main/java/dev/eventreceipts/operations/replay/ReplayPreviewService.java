@@ -79,7 +79,7 @@ class ReplayPreviewService {
             handlers.addAll(eventReplayer.findHandlers(items, gaps));
             for (Item item : items) {
                 if (counted.isEmpty()) {
-                    oldest = item.event().arrivedAt();
+                    oldest = item.candidate().arrivedAt();
                 }
                 if (counted.add(item.countingKey())) {
                     results.merge(item.label(), 1L, Long::sum);

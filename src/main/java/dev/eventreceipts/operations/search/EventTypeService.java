@@ -122,8 +122,8 @@ public class EventTypeService {
 
     private List<EventType> toTypes(Map<String, List<Row>> accepted, Map<String, List<SourceCount>> rejected) {
         return accepted.entrySet().stream()
-                .map(each -> toType(
-                        each.getKey(), each.getValue(), toSenders(rejected.getOrDefault(each.getKey(), List.of()))))
+                .map(entry -> toType(
+                        entry.getKey(), entry.getValue(), toSenders(rejected.getOrDefault(entry.getKey(), List.of()))))
                 .toList();
     }
 

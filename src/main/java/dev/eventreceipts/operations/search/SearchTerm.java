@@ -105,7 +105,7 @@ record SearchTerm(String text) {
         String field = URLEncoder.encode(value, StandardCharsets.UTF_8);
         Stream<String> inForms = Stream.of(field, field.replace("+", "%20")).map(each -> "=" + each + "&");
         return Stream.of(asJsonStrings(value), asJsonNumbers(value), inForms)
-                .flatMap(each -> each)
+                .flatMap(stream -> stream)
                 .distinct();
     }
 

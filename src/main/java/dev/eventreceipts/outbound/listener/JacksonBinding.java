@@ -94,7 +94,8 @@ final class JacksonBinding implements Binding {
     }
 
     private static boolean isCompared(Field field, List<Condition> conditions) {
-        return field.places().stream().anyMatch(place -> conditions.stream().anyMatch(each -> each.looksAt(place)));
+        return field.places().stream()
+                .anyMatch(place -> conditions.stream().anyMatch(condition -> condition.looksAt(place)));
     }
 
     private Field toField(Property property, boolean isRequired) {
@@ -114,7 +115,7 @@ final class JacksonBinding implements Binding {
 
     @Override
     public boolean isComponent(String field) {
-        return shape.findProperty(each -> each.name().equals(field)).isPresent();
+        return shape.findProperty(property -> property.name().equals(field)).isPresent();
     }
 
     @Override
@@ -160,7 +161,7 @@ final class JacksonBinding implements Binding {
      * data instead.
      */
     private boolean readsMembersOfObject() {
-        return shape.findProperty(each -> !each.hasAt()).isPresent();
+        return shape.findProperty(property -> !property.hasAt()).isPresent();
     }
 
     /** A JSON value with its expected structure and location, used to follow the path in Jackson's exception. */
@@ -185,7 +186,7 @@ final class JacksonBinding implements Binding {
                 ? location.mapValue()
                 : location.component(name, location.pointer().appendProperty(member));
         return from.shape()
-                .findProperty(each -> each.jsonName().equals(member))
+                .findProperty(property -> property.jsonName().equals(member))
                 .map(from::enter)
                 .orElseGet(() -> new BoundValue(items, from.json().path(member), next));
     }

@@ -78,7 +78,8 @@ final class Validation extends ValueDeserializerModifier {
         List<AnnotatedElement> elements = new ArrayList<>(List.of(ReflectionUtils.getAllDeclaredMethods(type)));
         elements.add(type);
         ReflectionUtils.doWithFields(type, field -> elements.addAll(List.of(field, field.getAnnotatedType())));
-        Stream.of(type.getDeclaredConstructors()).forEach(each -> elements.addAll(List.of(each.getParameters())));
+        Stream.of(type.getDeclaredConstructors())
+                .forEach(constructor -> elements.addAll(List.of(constructor.getParameters())));
         return elements.stream().anyMatch(Validation::isConstrained);
     }
 

@@ -205,7 +205,7 @@ public class Sequencer {
      * messages that were superseded instead; the next call of {@link #advance} checks their keys again.
      */
     private List<UUID> chooseHeads(Pipeline pipeline, List<Candidate> candidates) {
-        Map<UUID, List<Candidate>> confirmedByKey = groupByKey(candidates, each -> !each.isWaiting);
+        Map<UUID, List<Candidate>> confirmedByKey = groupByKey(candidates, candidate -> !candidate.isWaiting);
         List<UUID> heads = new ArrayList<>();
         List<UUID> overtaken = new ArrayList<>();
         List<UUID> superseded = new ArrayList<>();

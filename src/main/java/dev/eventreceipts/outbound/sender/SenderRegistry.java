@@ -118,7 +118,7 @@ class SenderRegistry implements Sender.Source, AutoCloseable {
         String first = handlers.get(0).name();
         return handlers.size() > 1
                 || contracts.lastLoaded().all().stream()
-                                .filter(each -> first.equals(each.deliverTo()))
+                                .filter(contract -> first.equals(contract.deliverTo()))
                                 .count()
                         > 1;
     }

@@ -147,7 +147,7 @@ final class AttemptRunner {
         attempts.stream().limit(counted).forEach(this::reportToPlanner);
         attempts.stream()
                 .skip(counted)
-                .forEach(each -> planner.attemptCancelled(each.message().id()));
+                .forEach(attempt -> planner.attemptCancelled(attempt.message().id()));
     }
 
     private void reportToPlanner(Attempt ended) {

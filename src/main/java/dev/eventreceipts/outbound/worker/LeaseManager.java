@@ -125,7 +125,7 @@ final class LeaseManager {
             enqueue(round.leased(), plannedAt);
         }
 
-        unstored.forEach(each -> publisher.publishEvent(AttemptEnded.of(each)));
+        unstored.forEach(attempt -> publisher.publishEvent(AttemptEnded.of(attempt)));
         unstored.clear();
         round.keys().superseded().forEach(this::publishSuperseded);
         return round.keys();

@@ -12,8 +12,8 @@ import org.springframework.transaction.TransactionException;
 
 /**
  * Checks that the pool for deliveries can commit a write. It does not check the application's pool, because deliveries
- * work while that pool is exhausted. The health endpoint needs no authentication, so it is checked once a second at
- * most.
+ * work while that pool is exhausted. The health endpoint needs no authentication, so the database is checked once a
+ * second at most.
  */
 @Component("ledgerHealthIndicator")
 class DatabaseHealth implements HealthIndicator {

@@ -134,7 +134,7 @@ public sealed class Pipeline permits PipelinedTransaction {
         List<Result<?>> sent = List.copyOf(queued);
         queued.clear();
         if (!sent.isEmpty()) {
-            String sql = sent.stream().map(each -> each.sql).collect(Collectors.joining("; "));
+            String sql = sent.stream().map(result -> result.sql).collect(Collectors.joining("; "));
             jdbc.execute(sql, (PreparedStatement statement) -> executeAndRead(statement, sent));
         }
     }

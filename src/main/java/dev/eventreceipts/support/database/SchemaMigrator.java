@@ -152,7 +152,7 @@ final class SchemaMigrator {
     /** Returns the number of migrations that it has applied. */
     private static int migrate(Flyway flyway, MigrationInfoService history, boolean isPostgres) {
         requireSameMigrations(history);
-        if (isPostgres && Stream.of(history.all()).anyMatch(each -> each.getState() == MigrationState.FAILED)) {
+        if (isPostgres && Stream.of(history.all()).anyMatch(info -> info.getState() == MigrationState.FAILED)) {
             flyway.repair(); // Only an index build is recorded as failed, and it can safely be repeated.
         } else if (history.pending().length == 0) {
             flyway.validate(); // This takes no lock, so a restart need not wait while a newer version migrates.

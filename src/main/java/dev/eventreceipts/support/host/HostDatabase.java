@@ -29,8 +29,7 @@ public class HostDatabase {
         return url;
     }
 
-    /** Whether it is H2. */
-    public boolean isForTrials() {
+    public boolean isH2() {
         return url.startsWith("jdbc:h2:");
     }
 }

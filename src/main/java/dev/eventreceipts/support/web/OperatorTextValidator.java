@@ -87,7 +87,7 @@ public class OperatorTextValidator extends RequestBodyAdviceAdapter {
     }
 
     private static void check(String name, String text) {
-        boolean isReason = name.equals("reason") || name.equals("why");
+        boolean isReason = name.equals("reason") || name.equals("why"); // An incident's form calls it "why".
         ProblemType.INVALID_PARAMETER.throwIf(
                 isReason && !text.isEmpty() && text.isBlank(), name + " must not be blank.");
         int maxLength = isReason ? MAX_REASON_LENGTH : MAX_LENGTH;
