@@ -92,7 +92,8 @@ final class GroupRecorder {
                         .flatMap(candidate -> candidate.tombstoneIds().stream())
                         .toList());
         KnownReceipts known = inserted.size() == proposed.size() ? none : findExisting(events, events);
-        inserted.forEach(known::add);
+        // A receipt that has just been loaded is newer, because an erasure may have changed it since the insert.
+        inserted.stream().filter(receipt -> !known.exists(receipt.id())).forEach(known::add);
         receiptTable.forEach(writer, known.missingAmong(proposed.keySet()), known::add);
         return known;
     }

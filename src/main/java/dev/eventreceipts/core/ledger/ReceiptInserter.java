@@ -111,6 +111,9 @@ final class ReceiptInserter {
      * @return the receipts that were known before, and the new or existing receipt for each proposal
      */
     KnownReceipts insertOrFind(Map<UUID, NewReceipt> proposed, KnownReceipts before) {
+        if (proposed.isEmpty()) {
+            return before;
+        }
         KnownReceipts known = before.copy();
         for (int round = 0; !known.missingAmong(proposed.keySet()).isEmpty(); round++) {
             if (round == MAX_ROUNDS) {
