@@ -97,8 +97,8 @@ class WebhookRejectionIntegrationTests extends AbstractWebhookIntegrationTests {
         JsonNode incident = ada.get("/incidents")
                 .items()
                 .valueStream()
-                .filter(each -> each.at("/rejections/0/type").asString("").endsWith(action))
-                .map(each -> each.at("/rejections/0"))
+                .flatMap(each -> each.path("rejections").valueStream())
+                .filter(group -> group.path("type").asString("").endsWith(action))
                 .findFirst()
                 .orElseThrow();
         String page = "/console/incident?consumer=subscriptions@1&producer=stripe-test&schemaVersion=2025-02-24.acacia"

@@ -97,7 +97,12 @@ class NotificationIntegrationTests {
         Files.writeString(
                 contracts.resolve("files.yaml"),
                 "{ id: files, types: [Object Created], reads: [{ field: bucket, type: string }] }");
-        for (String id : List.of("builds", "flood", "flaps")) {
+        // Unlike a missing field, a violated schema opens an incident for each type.
+        Files.writeString(contracts.resolve("branch.json"), "{\"required\": [\"branch\"]}");
+        Files.writeString(
+                contracts.resolve("flood.yaml"),
+                "{ id: flood, types: ['flood.*'], accepts: [{ version: 1, schema: branch.json }] }");
+        for (String id : List.of("builds", "flaps")) {
             Files.writeString(
                     contracts.resolve(id + ".yaml"),
                     "{ id: %1$s, types: ['%1$s.*'], reads: [{ field: branch, type: string }] }".formatted(id));
@@ -299,12 +304,12 @@ class NotificationIntegrationTests {
             send("flood." + i);
             post(TOKEN, "{\"id\":\"good-%d\",\"type\":\"flood.ok\",\"branch\":\"main\"}".formatted(i));
         }
-        eventually(() -> assertThat(messagesAbout("flood cannot find")).hasSize(10));
+        eventually(() -> assertThat(messagesAbout("the schema of flood")).hasSize(10));
 
         send("flood.more");
         checkForChanges();
 
-        assertThat(countNotificationsAbout("flood cannot find")).isEqualTo(10);
+        assertThat(countNotificationsAbout("the schema of flood")).isEqualTo(10);
 
         for (int i = 0; i < 5; i++) {
             send("flood.more");
@@ -372,13 +377,14 @@ class NotificationIntegrationTests {
         Path file = contracts.resolve("incidents.yaml");
         String recipe = Files.readString(file);
         changeContract(file, recipe.replace("incident.*", "incident.closed"));
+        long before = countNotificationsAbout("builds cannot find");
         Response rejected = send("builds.quiet");
         checkForChanges();
         dismiss(rejected);
         checkForChanges();
         changeContract(file, recipe);
 
-        assertThat(countNotificationsAbout("builds.quiet")).isEqualTo(1);
+        assertThat(countNotificationsAbout("builds cannot find")).isEqualTo(before + 1);
         assertThat(ada.get("/rejections?source=urn:event-receipts").items()).isEmpty();
     }
 

@@ -104,9 +104,10 @@ class SameAnswerIntegrationTests {
 
     @Test
     void incidentOfAnAsteriskCoversOnlyThatType() throws IOException {
-        send("star", "*", "{\"schemaVersion\": 1}");
-        send("beside-star", "other", "{\"schemaVersion\": 1}");
-        String path = "/console/incident?reason=missing-data-amount&consumer=orders&schemaVersion=1&type=*";
+        String violatesSchema = "{\"schemaVersion\": 1, \"amount\": 1, \"unknown\": 1}";
+        send("star", "*", violatesSchema);
+        send("beside-star", "other", violatesSchema);
+        String path = "/console/incident?reason=data-violates-schema&consumer=orders&schemaVersion=1&type=*";
 
         try (WebClient browser = Browsers.withoutScripts()) {
             HtmlPage page = open(browser, path);

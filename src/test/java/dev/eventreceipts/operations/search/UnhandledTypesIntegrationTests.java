@@ -80,6 +80,11 @@ class UnhandledTypesIntegrationTests {
                     id: builds
                     types: [build.*]
                     reads: [{ field: branch, type: string }]""");
+            // Unlike a missing field, a violated schema opens an incident for each type.
+            Files.writeString(contracts.resolve("branch.json"), "{\"required\": [\"branch\"]}");
+            Files.writeString(
+                    contracts.resolve("checks.yaml"),
+                    "{ id: checks, types: [checked.*], accepts: [{ version: 1, schema: branch.json }] }");
             running = RunningReceiver.start(
                     newDatabase(),
                     "--spring.config.additional-location=classpath:secured.yaml",
@@ -139,7 +144,7 @@ class UnhandledTypesIntegrationTests {
                 send("");
             }
             for (int i = 0; i < 52; i++) {
-                send("build." + i);
+                send("checked." + i);
             }
 
             assertThat(readTotals()).isEqualTo(new Totals(53, 55, true, List.of()));
