@@ -60,6 +60,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -190,6 +191,27 @@ class LedgerIntegrationTests {
                     .isEqualTo(receipt(results.get(0)).event().eventKey());
         }
 
+        /** The group's first statement inserts the new receipt. Because of the duplicate, more statements follow. */
+        @Test
+        void resultHasNoDataThatWasErasedAfterTheInsert(
+                @ReceiverBean DataSource dataSource, @LocalServerPort int port) {
+            var duplicate = paid(ReceiverClient.newId());
+            record(duplicate);
+            SqlWriter writer = beforeEachStatement(dataSource, () -> {
+                if (statements.incrementAndGet() == 2) {
+                    eraseEvent(new ReceiverClient(port));
+                }
+            });
+
+            RecordingResult result = recorder(writer, clock.instant())
+                    .recordDeliveries(List.of(paid(id), duplicate))
+                    .get(0);
+
+            assertThat(result.receipts())
+                    .singleElement()
+                    .satisfies(entry -> assertThat(entry.receipt().projection()).doesNotContain("paid"));
+        }
+
         /**
          * Joins used to compare every row with every other, so duplicates were answered 503 until the next analysis.
          */
@@ -230,14 +252,25 @@ class LedgerIntegrationTests {
             return new GroupRecorder(writer, now, receiptTable, rejectionStore, trafficCounter);
         }
 
-        /** Outside a transaction, each statement takes a connection. */
+        private void eraseEvent(ReceiverClient client) {
+            String request =
+                    "{\"source\":\"%s\",\"id\":\"%s\",\"reason\":\"a test\"}".formatted(ReceiverClient.SOURCE, id);
+            String erasure = client.postJson("/erasures", request).headers().get("Location");
+            await().until(() -> client.get(erasure).at("/state").equals("finished"));
+        }
+
         private SqlWriter counting(DataSource dataSource) {
+            return beforeEachStatement(dataSource, statements::incrementAndGet);
+        }
+
+        /** Outside a transaction, each statement takes a connection. */
+        private SqlWriter beforeEachStatement(DataSource dataSource, Runnable action) {
             return new SqlWriter(
                     database.dialect(),
                     new DelegatingDataSource(dataSource) {
                         @Override
                         public Connection getConnection() throws SQLException {
-                            statements.incrementAndGet();
+                            action.run();
                             return super.getConnection();
                         }
                     },
