@@ -11,8 +11,8 @@ import org.springframework.util.Assert;
  *
  * @param contracts the directory with one YAML file for each consumer, which may begin with {@code classpath:}. The
  *     default is {@code contracts}, or the sample contract in the standalone program if that directory does not exist
- * @param keepUndeclaredConsumers how long a consumer stays active if no running instance declares it. The default is
- *     {@code 10m}, and {@code 0s} with the embedded database and in tests
+ * @param keepUndeclaredConsumers how long a consumer collects events, without sending them, if no running instance
+ *     declares it. The default is {@code 10m}, and {@code 0s} with the embedded database and in tests
  * @param instanceTimeout how long an instance counts as running after its last heartbeat; at least 3s
  */
 @ConfigurationProperties("event-receipts")

@@ -146,10 +146,19 @@ public class ContractRegistry {
     }
 
     /**
+     * Whether this instance may lease the consumer's messages. No instance may do so once the consumer is marked as
+     * undeclared, because its contract may have got another id, which sends the same events. A listener's messages are
+     * left to the instances that have its active code.
+     */
+    public boolean mayLeaseFor(String consumer) {
+        return findRemoval(consumer).isEmpty() && !hasOtherListener(consumer);
+    }
+
+    /**
      * Whether this instance declares the consumer as a listener, but the active contract is a different one, for
      * example that of a newer release.
      */
-    public boolean hasOtherListener(String consumer) {
+    private boolean hasOtherListener(String consumer) {
         return findOwnListener(consumer)
                 .filter(declared ->
                         findListener(consumer).filter(declared::equals).isEmpty())
@@ -163,7 +172,7 @@ public class ContractRegistry {
 
     /** When the consumer ends or has ended; empty if a running instance declares it, or if it has never existed. */
     public Optional<Removal> findRemoval(String consumer) {
-        return history(consumer).last().flatMap(revisionWriter::findRemoval);
+        return revisionWriter.findRemoval(history(consumer));
     }
 
     /** The text of a contract as its author wrote it. If the contract is no longer active, its text is generated. */

@@ -19,6 +19,14 @@ public record History(String consumer, List<Revision> revisions) {
         return revisions.stream().reduce((earlier, later) -> later);
     }
 
+    /** The file, method or setting that has declared the consumer last. */
+    String lastOrigin() {
+        return revisions.stream()
+                .filter(revision -> !revision.isEnd())
+                .map(revision -> revision.source().origin())
+                .reduce("", (earlier, later) -> later);
+    }
+
     /**
      * Finds the first {@link Revision} that stored the contract with this hash. Its number shows which of two contracts
      * is newer, even if the older one is deployed again.

@@ -280,8 +280,10 @@ class RevisionCoordinator implements SmartLifecycle {
     private List<Instance> synchronize() {
         List<Instance> running = heartbeat(false);
         running.forEach(instance -> listenerIds.warnAboutSharedIds(instances.ownApplication(), instance.metadata()));
-        if (!findDueChanges(cache.histories, running).isEmpty()) {
+        ActiveRevisions known = cache;
+        if (!findDueChanges(known.histories, running).isEmpty()) {
             writeDueChanges();
+            cache.warnAboutSharedTargets(known);
         }
         return running;
     }

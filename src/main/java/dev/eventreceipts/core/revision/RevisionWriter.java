@@ -68,11 +68,12 @@ class RevisionWriter {
     }
 
     /** Tells from a consumer's last revision when it ends; empty while a running instance declares it. */
-    Optional<Removal> findRemoval(Revision last) {
-        return last.isEnd()
-                ? Optional.of(new Removal(last.at(), true))
-                : Optional.ofNullable(last.undeclaredSince())
-                        .map(since -> new Removal(since.plus(keepUndeclared), false));
+    Optional<Removal> findRemoval(History history) {
+        return history.last()
+                .flatMap(last -> last.isEnd()
+                        ? Optional.of(new Removal(last.at(), true, history.lastOrigin()))
+                        : Optional.ofNullable(last.undeclaredSince())
+                                .map(since -> new Removal(since.plus(keepUndeclared), false, history.lastOrigin())));
     }
 
     private static boolean changesSubscription(History history, Activate next) {
@@ -90,7 +91,7 @@ class RevisionWriter {
         } else if (change instanceof ScheduleEnd end) {
             revisions.setUndeclared(history.active().orElseThrow(), true);
             log.info(
-                    "No running instance declares {}. It stays active until {}"
+                    "No running instance declares {}. It sends nothing, but collects events until {}"
                             + " (event-receipts.keep-undeclared-consumers)",
                     history.consumer(),
                     end.at());

@@ -172,11 +172,11 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
      * Like {@link #decide}, for all messages that match. It changes up to 1,000 now, and the rest in the background.
      *
      * @return the job, which tells how many were changed and whether that was all
-     * @throws ProblemException with 400 if the selection of a resend has no end, and with 409 if it names the active
-     *     result version
+     * @throws ProblemException with 400 if the selection of a resend has no end or ends in the future, and with 409 if
+     *     it names the active result version
      */
     public Job decideAll(MessageFilter filter, Command command) {
-        checkSelection(filter, command.decision);
+        checkSelection(filter, command);
         command.requireReason(
                 command.outcomes.contains(EventOutcome.UNCERTAIN) || command.outcomes.contains(EventOutcome.DISMISSED));
         return jobs.startNow(new JobRequest<>(this, new Selection(filter, command), command.operator, command.reason));
@@ -191,12 +191,18 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
     }
 
     /** Rejects a resend that would also repeat correct results, or that would run the faulty code again. */
-    private void checkSelection(MessageFilter filter, Decision decision) {
+    private void checkSelection(MessageFilter filter, Command command) {
+        boolean isResend = command.decision == Decision.RESEND;
         ProblemType.INVALID_PARAMETER.throwIf(
-                decision == Decision.RESEND && !filter.hasEnd(),
+                isResend && !filter.hasEnd(),
                 "A resend needs an end, or it would also repeat the events that the corrected code has handled. Add"
                         + " the result version of the faulty code (resultVersion), the end of the period (to), or"
                         + " one event (id).");
+        ProblemType.INVALID_PARAMETER.throwIf(
+                isResend && filter.to() != null && filter.to().isAfter(command.seenAt),
+                ("The end of the period (to) is in the future, so a second request would resend the same events again."
+                                + " Choose %s or an earlier time.")
+                        .formatted(command.seenAt));
         Integer activeVersion = Optional.ofNullable(filter.consumer())
                 .flatMap(contracts.freshIfAvailable()::find)
                 .map(ConsumerContract::resultVersion)
@@ -211,7 +217,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
 
     /** What {@link #decideAll} would cover, up to 1,000 messages. It rejects the same selections. */
     public Preview preview(MessageFilter filter, Command command) {
-        checkSelection(filter, command.decision);
+        checkSelection(filter, command);
         Page<OutboxMessage> page = findPage(filter, command, Paging.first(Paging.MAX_LIMIT));
         List<OutboxMessage> found = new ArrayList<>(page.items());
         for (int pages = 1; pages < MAX_PAGES_OF_PREVIEW && page.next() != null; pages++) {

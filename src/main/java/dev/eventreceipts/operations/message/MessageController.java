@@ -171,8 +171,8 @@ class MessageController {
     }
 
     /**
-     * Sends all delivered messages that match again; requires a consumer, and either {@code to}, {@code id} or a
-     * {@code resultVersion} that is no longer active.
+     * Sends all delivered messages that match again; requires a consumer, and either a {@code to} that has passed, an
+     * {@code id} or a {@code resultVersion} that is no longer active.
      */
     @BulkResponses
     @PostMapping("/messages/resend")

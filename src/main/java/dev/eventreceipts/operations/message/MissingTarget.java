@@ -1,45 +1,55 @@
 package dev.eventreceipts.operations.message;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.eventreceipts.core.revision.Removal;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Why the messages of a consumer have nowhere to go.
  *
- * @param target the target that its contract names, and that no running instance has; absent if the contract names no
- *     target, or does not exist
+ * @param target the target that its contract names. No running instance has that target, or none declares the contract.
+ *     Absent if the contract names no target, or does not exist
+ * @param removal null unless the contract has been removed
  */
-public record MissingTarget(String consumer, @Nullable String target) {
+public record MissingTarget(
+        String consumer,
+        @Nullable String target,
+        @JsonIgnore @Nullable Removal removal) {
 
     /** The cause of the incident about a missing target. It is stored. */
     public static final String INCIDENT_CAUSE = "missing";
 
-    /** Dismissing all events would lose those that the new id has never received. */
-    private static final String AFTER_CHANGE_OF_ID =
-            ". If you have changed the listener's id, change it back by rolling back that deployment. Before that, pause"
-                    + " the new id, and dismiss only the events whose page shows that the new id has handled them";
+    /**
+     * The advice for a removed contract. The dismissal follows the replay, because the new id may have delivered events
+     * that are newer than its oldest undelivered one.
+     */
+    private static final String AFTER_REMOVAL = """
+            Restore its file, listener or setting. All waiting events are then sent, even those that another id has \
+            handled. If you have changed the id, do not dismiss all events, because the new id lacks the earlier ones. \
+            Instead, pause both ids, and change the id back. If %1$s has ended by then, replay it from the arrival of \
+            the new id's oldest undelivered event, if there is one, and not for the whole missing period. Then dismiss \
+            only those events of %1$s whose page shows that the new id has handled them, resume %1$s, and retry its \
+            failed events. The new id then counts as removed on purpose""";
 
     String cause() {
+        if (removal != null) {
+            return "no running instance declares the contract %s (%s)".formatted(consumer, removal.origin());
+        }
         if (target == null) {
             return "the consumer %s has no target".formatted(consumer);
         }
         return "no running instance has " + target + (target.equals(consumer) ? "" : " for the consumer " + consumer);
     }
 
-    /** How to fix it, as a sentence without its full stop. */
+    /** How to fix it, without the last full stop. */
     public String fix() {
-        boolean mayBeListener = target == null || target.equals(consumer);
-        return describeHowToRestore() + (mayBeListener ? AFTER_CHANGE_OF_ID : "");
-    }
-
-    /**
-     * Describes how to restore the target. A target with the consumer's name may be a listener, because a listener's
-     * target is named after its id.
-     */
-    private String describeHowToRestore() {
+        if (removal != null) {
+            return AFTER_REMOVAL.formatted(consumer);
+        }
         if (target == null) {
             return "Deploy its listener again, or add deliver-to to a contract file with this id";
         }
-        return target.equals(consumer)
+        return target.equals(consumer) // A listener's target is named after its id.
                 ? "Start an instance that has the listener or the settings for " + target
                 : "Start an instance that has event-receipts.targets.%s, or correct deliver-to".formatted(target);
     }

@@ -3,6 +3,7 @@ package dev.eventreceipts.operations.message;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.InstanceTable;
+import dev.eventreceipts.core.revision.Removal;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +16,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /**
- * Finds the consumers whose messages must wait, because they have no target or no running instance has their target.
+ * Finds the consumers whose messages must wait, because they have no target or no running instance has their target or
+ * their contract.
  */
 @Component
 class MissingTargetFinder {
@@ -40,16 +42,20 @@ class MissingTargetFinder {
         Map<String, MissingTarget> missing = new HashMap<>();
         for (String consumer : consumers) {
             String target = active.findTarget(consumer).orElse(null);
-            if (target == null || !available.contains(target)) {
-                missing.put(consumer, new MissingTarget(consumer, target));
+            Removal removal = contracts.findRemoval(consumer).orElse(null);
+            if (target == null || !available.contains(target) || removal != null) {
+                missing.put(consumer, new MissingTarget(consumer, target, removal));
             }
         }
         return missing;
     }
 
-    /** Warns about a misspelt {@code deliver-to} before the first event, with which an incident would open. */
+    /**
+     * Warns about a misspelt {@code deliver-to} or a removed contract before the first event, with which an incident
+     * would open.
+     */
     @Scheduled(fixedDelay = 3, timeUnit = TimeUnit.SECONDS)
-    void reportMisspeltTargets() {
+    void reportMissingTargets() {
         List<String> withTarget = contracts.freshIfAvailable().consumersWithTarget();
         Set<MissingTarget> missing = Set.copyOf(findAmong(withTarget).values());
         for (MissingTarget target : missing) {

@@ -17,7 +17,9 @@ final class ReplayWarnings {
                     : "Not all events were examined. If another consumer did the work of %s while it was away, a replay would repeat those effects."
                             .formatted(consumer);
         }
-        return "Events that %1$s has missed went to %2$s. If the work of %1$s was done there, a replay would repeat its effects."
+        return ("Events that %1$s has missed went to %2$s. If the work of %1$s was done there, a replay would repeat its effects."
+                        + " In that case, pause %1$s, and replay only from the arrival of the other consumer's oldest undelivered event, if there is one."
+                        + " Before you resume %1$s, dismiss those of its events that the other consumer has handled.")
                 .formatted(consumer, String.join(" and ", handlers));
     }
 

@@ -158,8 +158,8 @@ public class WorkerManager implements SmartLifecycle, HealthIndicator {
     }
 
     private void wakeUp(ConsumerWorker worker, Poller.Range due) {
-        if (due.kind() != Poller.Kind.EXPIRED_LEASES && contracts.hasOtherListener(due.consumer())) {
-            return; // This work is for the instances that have the listener's active code.
+        if (due.kind() != Poller.Kind.EXPIRED_LEASES && !contracts.mayLeaseFor(due.consumer())) {
+            return;
         }
         switch (due.kind()) {
             case NEW, RETRIES -> worker.wakeUp();

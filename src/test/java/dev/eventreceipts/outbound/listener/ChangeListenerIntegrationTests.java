@@ -218,8 +218,8 @@ class ChangeListenerIntegrationTests {
                     .doesNotContain("Dismiss all");
             assertThat(openIncident(browser, "Events of forgotten cannot be delivered")
                             .asNormalizedText())
-                    .containsOnlyOnce("Start an instance")
-                    .contains("Pause it now", "Wait until it has ended at", "change it back")
+                    .containsOnlyOnce("Restore its file, listener or setting")
+                    .contains("Pause it now", "Wait until it has ended at", "change the id back")
                     .doesNotContain("Dismiss all");
             post("/consumers/forgotten/pause");
             assertThat(client().get("/console/consumer?id=archive").text())

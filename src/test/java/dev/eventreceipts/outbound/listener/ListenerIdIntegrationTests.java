@@ -145,7 +145,7 @@ class ListenerIdIntegrationTests {
                             "evt_6 by new",
                             "evt_7 by new");
             eventually(() -> log.getOut().contains("Events of old cannot be delivered"));
-            assertThat(log).contains("If you have changed the listener's id, change it back");
+            assertThat(log).contains("If you have changed the id", "change the id back");
             // The method has moved without a new revision, and the next startup must compare with its present name.
             assertThat(third.database()
                             .queryForList(

@@ -13,6 +13,7 @@ import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.operations.message.MessageSearch;
 import dev.eventreceipts.operations.search.ReceiptSearch;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -204,6 +205,22 @@ class DecisionIntegrationTests {
             assertThat(activity.getAnchorByText("resent an event").getHrefAttribute())
                     .isEqualTo("/console/consumer?id=billing%401");
             awaitOutcome(message, "delivered");
+        }
+
+        @Test
+        void bulkResendRejectsAnEndInTheFutureAndNamesTheLatestPossibleOne() {
+            String id = ReceiverClient.newId();
+            String message = deliver(id, "billing");
+            awaitOutcome(message, "delivered");
+            String until = "/messages/resend?consumer=billing@1&id=" + id + "&to=";
+
+            Response rejected = resend(until + Instant.now().plusSeconds(30));
+
+            assertThat(rejected.line()).isEqualTo("400  invalid-parameter");
+            String namedTime = rejected.at("/detail").replaceAll(".* (\\S+Z) .*", "$1");
+            assertThat(resend(until + namedTime).at("/changed")).isEqualTo("1");
+            awaitOutcome(message, "delivered");
+            assertThat(resend(until + namedTime).at("/changed")).isEqualTo("0");
         }
 
         @Test
