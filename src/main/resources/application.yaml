@@ -126,6 +126,9 @@ logging:
     # At the level debug, these would log the headers of targets, which may be secrets.
     org.apache.hc.client5.http.headers: info
     org.apache.hc.client5.http.wire: info
+    # Their warnings quote a malformed URL, which may contain a password.
+    org.postgresql.Driver: error
+    org.postgresql.util.PGPropertyUtil: error
     # A startup failure is logged only once.
     org.springframework.boot.web: error
     # Anybody can send a request that is answered 404, 405 or 406.

@@ -4,15 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
@@ -26,7 +36,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.validation.Validator;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
-/** What is open, and what is logged at startup, when settings are missing. */
+/** What is open, and what is logged at startup, when settings are missing or wrong. */
 @ExtendWith(OutputCaptureExtension.class)
 class ApplicationStartIntegrationTests {
 
@@ -118,6 +128,64 @@ class ApplicationStartIntegrationTests {
                 .properties("logging.level.dev.eventreceipts=info");
 
         assertThatThrownBy(application::run).hasMessageContainingAll("orders, reports", "@Primary");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            jdbc:postgresql://127.0.0.1:1/db?password=s3cret       | jdbc:postgresql://127.0.0.1:1/db | refused
+            jdbc:postgresql://db.invalid/db?password=s3cret        | The host is unknown              | host and the port
+            jdbc:postgresql://localhost?sslpassword=s3cret         | jdbc:postgresql://localhost      | spring.datasource.url
+            jdbc:postgresql://ada:s3cret@localhost:1/db            | must be a JDBC URL               | spring.datasource.password
+            postgres://ada:s3cret@localhost/db                     | must be a JDBC URL               | jdbc:postgresql://
+            jdbc:postgresql://${UNSET_HOST}/db?password=s3cret     | spring.datasource.url            | ${UNSET_HOST}
+            """)
+    void programExplainsAnUnusableDatabaseUrl(String url, String problem, String detail, CapturedOutput log) {
+        assertThat(failToStart(log, url)).contains(problem, detail);
+    }
+
+    /** After a semicolon, the parameter is part of the database's name, which PostgreSQL quotes. */
+    @ParameterizedTest
+    @CsvSource({"missing?sslpassword=s3cret, does not exist", "missing;password=s3cret, /missing"})
+    void programExplainsAMissingDatabase(String name, String problem, CapturedOutput log) {
+        String url = PostgresServer.newDatabase().replaceFirst("(//[^/]+/).*", "$1") + name;
+
+        assertThat(failToStart(log, url)).contains(problem, "Create the database");
+    }
+
+    @Test
+    void programExplainsAWrongDatabasePassword(@TempDir Path directory, CapturedOutput log) throws SQLException {
+        String url = h2UrlIn(directory);
+        DriverManager.getConnection(url, "receiver", "another").close();
+
+        assertThat(failToStart(log, url, "--spring.datasource.password=s3cret"))
+                .contains("Wrong user name or password", "spring.datasource.password");
+    }
+
+    @Test
+    void programExplainsALockedH2File(@TempDir Path directory, CapturedOutput log) throws IOException {
+        try (var file = FileChannel.open(
+                directory.resolve("receiver.mv.db"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            file.lock();
+
+            assertThat(failToStart(log, h2UrlIn(directory))).contains("already in use", "Stop the other");
+        }
+    }
+
+    @Test
+    void programExplainsAnUnresolvedDatabasePassword(@TempDir Path directory, CapturedOutput log) {
+        assertThat(failToStart(log, h2UrlIn(directory), "--spring.datasource.password=${UNSET_PASSWORD}"))
+                .contains("spring.datasource.password", "${UNSET_PASSWORD}");
+    }
+
+    private static String h2UrlIn(Path directory) {
+        return "jdbc:h2:file:" + directory.resolve("receiver") + ";MODE=PostgreSQL;WRITE_DELAY=0";
+    }
+
+    /** Returns the program's log, which must be one failure analysis without a stack trace or the secret. */
+    private static String failToStart(CapturedOutput log, String url, String... settings) {
+        assertThatThrownBy(() -> RunningReceiver.start(url, settings).close());
+        assertThat(log).containsOnlyOnce("APPLICATION FAILED TO START").doesNotContain("\tat ", "hibernate", "s3cret");
+        return log.getAll();
     }
 
     /** Without {@code application.yaml}, which belongs to the program. */

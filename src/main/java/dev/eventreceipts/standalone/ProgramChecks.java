@@ -4,6 +4,9 @@ import dev.eventreceipts.autoconfigure.SettingsBinder;
 import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.outbound.sender.TargetProperties;
 import dev.eventreceipts.support.host.InvalidSetupException;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
@@ -12,6 +15,8 @@ import org.springframework.core.env.Environment;
  * when it runs inside a user's application.
  */
 final class ProgramChecks {
+
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.-]+}");
 
     private final SettingsBinder settings;
     private final Environment environment;
@@ -23,9 +28,38 @@ final class ProgramChecks {
 
     /** @throws InvalidSetupException for the first mistake */
     void run() {
+        requireResolvedDatabaseSettings();
         requirePostgresInImage();
+        requireJdbcUrl();
         requireDurableH2();
         requireBrokersForTopics();
+    }
+
+    /** Spring Boot would pass an unresolved placeholder to the database as it is. */
+    private void requireResolvedDatabaseSettings() {
+        for (String key :
+                List.of("spring.datasource.url", "spring.datasource.username", "spring.datasource.password")) {
+            // Environment.getProperty would throw an exception that quotes the whole value.
+            Matcher placeholder = PLACEHOLDER.matcher(
+                    Binder.get(environment).bind(key, String.class).orElse(""));
+            // A part of a random password may look like a placeholder.
+            if (key.endsWith("password") ? placeholder.matches() : placeholder.find()) {
+                throw new InvalidSetupException(
+                        "%s has the placeholder %s, which is not set.".formatted(key, placeholder.group()),
+                        "Set the variable, and restart the application.");
+            }
+        }
+    }
+
+    /** Rejects the form {@code postgres://user:password@host}, which JDBC does not support, without quoting it. */
+    private void requireJdbcUrl() {
+        String url = environment.getProperty("spring.datasource.url", "");
+        boolean hasUserBeforeHost = url.matches("[\\w:]+//([^/]*|[^=]*)@.*");
+        if (!url.startsWith("jdbc:") || hasUserBeforeHost) {
+            throw new InvalidSetupException(
+                    "spring.datasource.url must be a JDBC URL, without a user or a password before the host.",
+                    "Use a URL such as jdbc:postgresql://db.example/receipts, and set spring.datasource.username and spring.datasource.password.");
+        }
     }
 
     /**
