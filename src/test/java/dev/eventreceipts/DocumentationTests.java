@@ -124,6 +124,13 @@ class DocumentationTests {
         assertThat(Files.readAllLines(README)).hasSizeLessThanOrEqualTo(150);
     }
 
+    /** Startup can reject a token that was pasted instead of its hash only if their lengths differ. */
+    @ParameterizedTest
+    @MethodSource("pages")
+    void commandsPrintABareHashAndATokenOfAnotherLength(Path page) throws IOException {
+        assertThat(findAll("(rand -hex 32|sha256sum(?! \\| cut))", page)).isEmpty();
+    }
+
     private static Stream<String> anchors(Path page) throws IOException {
         return findAll("(?m)^#+ (.*)", page).stream()
                 .map(heading -> heading.toLowerCase(Locale.ROOT).replaceAll("[^\\w -]", ""))

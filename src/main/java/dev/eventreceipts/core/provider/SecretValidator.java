@@ -64,6 +64,6 @@ public final class SecretValidator {
         Assert.isTrue(
                 chosen.length() >= MIN_LENGTH && chosen.chars().distinct().count() > 1,
                 key + " is easy to guess: a secret or password needs at least " + MIN_LENGTH
-                        + " random characters. To make one: openssl rand -hex 32");
+                        + " random characters. To make one: openssl rand -hex 24");
     }
 }
