@@ -105,15 +105,15 @@ final class StartupLog {
     private void describeRules() {
         List<String> requirements = new ArrayList<>();
         if (rules.requireSubject()) {
-            requirements.add("a subject");
+            requirements.add("a subject (event-receipts.require-subject)");
         }
         if (!rules.boundary().sources().contains("*")) {
             requirements.add("a source that matches "
-                    + String.join(" or ", rules.boundary().sources()));
+                    + String.join(" or ", rules.boundary().sources()) + " (event-receipts.boundary.sources)");
         }
         if (rules.requireSchemaVersion()) {
-            requirements.add(
-                    "an integer schema version at " + rules.schemaVersion().pointer() + " in its data");
+            requirements.add("an integer schema version at "
+                    + rules.schemaVersion().pointer() + " in its data (event-receipts.require-schema-version)");
         }
         if (requirements.isEmpty()) {
             return;
@@ -171,7 +171,10 @@ final class StartupLog {
     }
 
     private void warnAboutAccess() {
-        if (isOpen && !host.isStandalone()) {
+        if (isOpen && host.isStandalone()) {
+            LOG.info("Before you use a proxy or a tunnel, configure credentials in event-receipts.producers and"
+                    + " event-receipts.operators, because a stranger's requests can look local");
+        } else if (isOpen) {
             LOG.warn(
                     "event-receipts.trust-localhost lets requests from this machine do everything. A reverse proxy can make"
                             + " every request look local: configure event-receipts.producers before you deploy");

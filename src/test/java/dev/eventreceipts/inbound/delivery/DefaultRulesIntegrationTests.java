@@ -157,7 +157,8 @@ class DefaultRulesIntegrationTests {
     }
 
     @Test
-    void filesThatTheQuickStartCopiesKeepTheRulesOfTheSample() {
+    @ExtendWith(OutputCaptureExtension.class)
+    void filesThatTheQuickStartCopiesKeepTheRulesOfTheSample(CapturedOutput log) {
         try (RunningReceiver restarted = RunningReceiver.start(
                 OnH2.Database.newDatabase(),
                 "--event-receipts.contracts=" + Project.file("http-samples/contracts"),
@@ -167,6 +168,7 @@ class DefaultRulesIntegrationTests {
 
             assertThat(response.body().path("violations").findValuesAsString("reason"))
                     .containsExactly("missing-subject", "source-outside-orders-boundary", "missing-schema-version");
+            assertThat(log).contains("urn:checkout: (event-receipts.boundary.sources)", "a proxy or a tunnel");
         }
     }
 
