@@ -1,6 +1,8 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.support.query.InvalidPagingException;
+import dev.eventreceipts.support.security.LocalAccess;
+import dev.eventreceipts.support.security.RequestOrigin;
 import dev.eventreceipts.support.web.ProblemException;
 import jakarta.servlet.RequestDispatcher;
 import jakarta.servlet.http.HttpServletRequest;
@@ -36,6 +38,12 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
  */
 @Component
 class ErrorPages implements HandlerExceptionResolver, HandlerInterceptor, WebMvcConfigurer, Ordered {
+
+    private final LocalAccess localAccess;
+
+    ErrorPages(LocalAccess localAccess) {
+        this.localAccess = localAccess;
+    }
 
     @Override
     public @Nullable ModelAndView resolveException(
@@ -94,9 +102,21 @@ class ErrorPages implements HandlerExceptionResolver, HandlerInterceptor, WebMvc
         if (request.getAttribute(RequestDispatcher.ERROR_STATUS_CODE) instanceof Integer status
                 && status != HttpStatus.UNAUTHORIZED.value()
                 && isFromBrowser(request, String.valueOf(request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI)))) {
-            throw new ModelAndViewDefiningException(page(HttpStatusCode.valueOf(status)));
+            throw new ModelAndViewDefiningException(
+                    status == HttpStatus.FORBIDDEN.value() && localAccess.isOpen()
+                            ? forbiddenWithoutOperators(request)
+                            : page(HttpStatusCode.valueOf(status)));
         }
         return true;
+    }
+
+    private static ModelAndView forbiddenWithoutOperators(HttpServletRequest request) {
+        return page(
+                HttpStatus.FORBIDDEN,
+                RequestOrigin.isOtherMachine(request)
+                        ? "Without credentials, the console answers only local requests. Open it as localhost without a proxy,"
+                                + " or configure an operator in event-receipts.operators."
+                        : "You may not do this, or the form has expired. Reload the page.");
     }
 
     /**

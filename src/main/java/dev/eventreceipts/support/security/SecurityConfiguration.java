@@ -136,8 +136,10 @@ class SecurityConfiguration {
         if (singleSignOn != null) {
             singleSignOn.addToApi(http);
         }
+        if (!open) { // Otherwise no operator exists, and any credentials would get a 401.
+            http.httpBasic(basic -> basic.realmName("event-receipts"));
+        }
         return authorize(http)
-                .httpBasic(basic -> basic.realmName("event-receipts"))
                 .logout(logout -> logout.disable())
                 .csrf(CsrfConfigurer::disable) // AccessRules rejects cross-site requests.
                 .requestCache(RequestCacheConfigurer::disable) // It would create sessions before a login.

@@ -10,7 +10,7 @@ paths:
         and the attributes as headers (binary mode). 2xx and 4xx are final; after 503 or 429, send the same event again.
       security: [{ producer: [] }]
       parameters:
-        - { in: header, name: ce-specversion, schema: { type: string, enum: ["1.0"] } }
+        - { in: header, name: ce-specversion, schema: { type: string, enum: ["1.0"] }, example: "1.0" }
         - { in: header, name: ce-id, schema: { type: string }, example: evt-104 }
         - { in: header, name: ce-source, schema: { type: string }, example: "urn:checkout:orders" }
         - { in: header, name: ce-type, schema: { type: string }, example: com.example.order.status.changed }
@@ -20,8 +20,22 @@ paths:
         content: # Generators use the first media type.
           application/cloudevents+json:
             schema: { $ref: "#/components/schemas/CloudEvent" }
+            example: # Postman ignores the examples of a schema.
+              specversion: "1.0"
+              id: evt-104
+              source: "urn:checkout:orders"
+              type: com.example.order.status.changed
+              subject: order-104
+              data: { schemaVersion: 1, orderId: order-104, status: paid }
           application/cloudevents-batch+json:
             schema: { type: array, items: { $ref: "#/components/schemas/CloudEvent" } }
+            example:
+              - specversion: "1.0"
+                id: evt-150
+                source: "urn:checkout:orders"
+                type: com.example.order.status.changed
+                subject: order-150
+                data: { schemaVersion: 1, orderId: order-150, status: paid }
           application/octet-stream: # With "any JSON" here, a generated client would accept any object as an event.
             schema:
               type: string
@@ -142,13 +156,6 @@ components:
         datacontenttype: { type: string }
         data: { description: any JSON }
         data_base64: { type: string, description: "binary data in Base64, instead of data" }
-      examples:
-        - specversion: "1.0"
-          id: evt-104
-          source: "urn:checkout:orders"
-          type: com.example.order.status.changed
-          subject: order-104
-          data: { schemaVersion: 1, orderId: order-104, status: paid }
 
     # One schema for all successful responses, because a generated method has one return type.
     DeliveryResult:

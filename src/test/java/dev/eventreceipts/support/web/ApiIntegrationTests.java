@@ -24,6 +24,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.core.ResolvableType;
 import org.springframework.test.context.TestPropertySource;
@@ -197,6 +199,45 @@ class ApiIntegrationTests {
         assertThat(delivery.path("responses").propertyNames())
                 .contains("200", "201", "207", "400", "401", "403", "409", "413", "415", "422", "429", "503");
         assertThat(delivery.at("/responses/409/$ref").stringValue()).endsWith("/Problem");
+    }
+
+    /** Postman sends the examples of the headers with each body. */
+    @ParameterizedTest
+    @ValueSource(strings = {"application/cloudevents+json", "application/cloudevents-batch+json"})
+    void sampleAcceptsTheExampleOfADelivery(String mediaType) {
+        JsonNode delivery = get("/api/openapi.json").body().at("/paths/~1events/post");
+        JsonNode example = delivery.at("/requestBody/content").path(mediaType).path("example");
+        HttpRequest.Builder request = request("/api/events")
+                .header("Content-Type", mediaType)
+                .POST(HttpRequest.BodyPublishers.ofString(example.toString()));
+        for (JsonNode header : delivery.path("parameters")) {
+            request.header(
+                    header.path("name").asString(), header.path("example").asString(""));
+        }
+
+        assertThat(new ReceiverClient(port).send(request.build()).text()).contains("effect-recorded");
+    }
+
+    /** A client that has imported the description sends credentials, although none are configured. */
+    @Test
+    void localAccessIgnoresCredentials() {
+        var client = new ReceiverClient(port);
+        var request = request("/api/receipts").header("Authorization", ReceiverClient.basic("any", "any"));
+
+        assertThat(client.send(request.build()).status()).isEqualTo(200);
+        assertThat(client.send(request.header("Via", "1.1 proxy").build()).status())
+                .isEqualTo(403);
+    }
+
+    @Test
+    void localAccessThroughAProxySaysHowToOpenTheConsole() {
+        var request = request("/api/console").header("Accept", "text/html").header("X-Forwarded-For", "192.0.2.1");
+        Response page = new ReceiverClient(port).send(request.build());
+
+        assertThat(page.status()).isEqualTo(403);
+        assertThat(page.text())
+                .contains("as localhost", "event-receipts.operators")
+                .doesNotContain("sign in");
     }
 
     @Test
