@@ -12,6 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
 /** What producers get for a delivery, on both databases. */
@@ -38,8 +40,51 @@ class DeliveryIntegrationTests {
             receiver = new ReceiverClient(port);
         }
 
+        @ParameterizedTest
+        @EnumSource
+        void newEventReturns201(Mode mode) {
+            String id = ReceiverClient.newId();
+
+            Response response = send(mode, id, ReceiverClient.data(1, "paid"));
+
+            assertThat(response.line()).isEqualTo("201 effect-recorded");
+            assertThat(receiver.items("/receipts", id)).hasSize(1);
+        }
+
+        @ParameterizedTest
+        @EnumSource
+        void duplicateReturns200WithTheOriginalReceipt(Mode mode) {
+            String id = ReceiverClient.newId();
+            Response first = send(mode, id, ReceiverClient.data(1, "paid"));
+
+            Response duplicate = send(mode, id, ReceiverClient.data(1, "paid"));
+
+            assertThat(duplicate.line()).isEqualTo("200 duplicate-or-replay-suppressed");
+            assertThat(duplicate.at("/receipts/0/id")).isEqualTo(first.at("/receipts/0/id"));
+            assertThat(receiver.items("/receipts", id)).hasSize(1);
+        }
+
+        @ParameterizedTest
+        @EnumSource
+        void missingIdReturns400(Mode mode) {
+            Response response = sendWithoutId(mode, ReceiverClient.data(1, "paid"));
+
+            assertThat(response.line()).isEqualTo("400 rejected missing-id");
+        }
+
+        @ParameterizedTest
+        @EnumSource
+        void unknownSchemaVersionReturns422(Mode mode) {
+            String id = ReceiverClient.newId();
+
+            Response response = send(mode, id, ReceiverClient.data(3, "paid"));
+
+            assertThat(response.line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
+            assertThat(receiver.items("/receipts", id)).isEmpty();
+        }
+
         @Test
-        void firstDeliveryIsRecordedDuplicateIsSuppressedUnknownVersionIsRejected() {
+        void eventKeepsItsReceiptWhenItIsSentInAnotherModeOrVersion() {
             String id = ReceiverClient.newId();
             Response first = receiver.structured(id, ReceiverClient.data(1, "paid"));
             assertThat(first.line()).isEqualTo("201 effect-recorded");
@@ -178,6 +223,30 @@ class DeliveryIntegrationTests {
                             .header("Accept", "application/cloudevents+json;q=0")
                             .build());
             assertThat(history.at("/event/id")).isEqualTo(id);
+        }
+
+        /** Whether an event's attributes are sent as headers, or in the body. */
+        enum Mode {
+            BINARY,
+            STRUCTURED
+        }
+
+        private Response send(Mode mode, String id, String data) {
+            return mode == Mode.BINARY ? receiver.binary(id, data) : receiver.structured(id, data);
+        }
+
+        private Response sendWithoutId(Mode mode, String data) {
+            if (mode == Mode.BINARY) {
+                Map<String, String> headers = ReceiverClient.headers("unused");
+                headers.remove("ce-id");
+                return receiver.post("/events", headers, data);
+            }
+            String event = """
+                    {"specversion":"1.0","source":"%s","type":"%s","subject":"order-104","data":%s}""";
+            return receiver.post(
+                    "/events",
+                    Map.of("Content-Type", "application/cloudevents+json"),
+                    event.formatted(ReceiverClient.SOURCE, ReceiverClient.TYPE, data));
         }
 
         private Response batch(String... events) {
