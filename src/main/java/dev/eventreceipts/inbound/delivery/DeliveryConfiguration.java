@@ -30,6 +30,7 @@ import org.springframework.http.HttpMethod;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
 import org.springframework.http.ProblemDetail;
+import org.springframework.web.servlet.function.RequestPredicates;
 import org.springframework.web.servlet.function.RouterFunction;
 import org.springframework.web.servlet.function.RouterFunctions;
 import org.springframework.web.servlet.function.ServerResponse;
@@ -99,10 +100,28 @@ class DeliveryConfiguration {
                 request -> ProducerAuthentication.isPostToRoot(request.servletRequest()), request -> {
                     String detail = "Send CloudEvents to %s, and the webhooks of a provider to %s."
                             .formatted(Links.to("/events"), Links.to("/webhooks/<producer>"));
-                    return ServerResponse.status(HttpStatus.METHOD_NOT_ALLOWED)
-                            .allow(HttpMethod.GET, HttpMethod.HEAD)
-                            .contentType(MediaType.APPLICATION_PROBLEM_JSON)
-                            .body(ProblemDetail.forStatusAndDetail(HttpStatus.METHOD_NOT_ALLOWED, detail));
+                    return methodNotAllowed(detail, HttpMethod.GET, HttpMethod.HEAD);
                 });
+    }
+
+    /** Answers {@code GET /events} with 405 and the URLs at which an operator finds events. */
+    @Bean
+    static RouterFunction<ServerResponse> explainGetOfEvents() {
+        return RouterFunctions.route(RequestPredicates.GET("/events"), request -> {
+            String detail =
+                    "This URL only receives events. Find accepted events at %s, rejected events at %s, and everything about one event at %s."
+                            .formatted(
+                                    Links.to("/receipts"),
+                                    Links.to("/rejections"),
+                                    Links.to("/event-history?source=<source>&id=<id>"));
+            return methodNotAllowed(detail, HttpMethod.POST, HttpMethod.OPTIONS);
+        });
+    }
+
+    private static ServerResponse methodNotAllowed(String detail, HttpMethod... allowed) {
+        return ServerResponse.status(HttpStatus.METHOD_NOT_ALLOWED)
+                .allow(allowed)
+                .contentType(MediaType.APPLICATION_PROBLEM_JSON)
+                .body(ProblemDetail.forStatusAndDetail(HttpStatus.METHOD_NOT_ALLOWED, detail));
     }
 }

@@ -267,6 +267,15 @@ class ApiIntegrationTests {
     }
 
     @Test
+    void getOfEventsSaysWhereEventsAreListed() {
+        Response response = get("/api/events?subject=order-104");
+
+        assertThat(response.status()).isEqualTo(405);
+        assertThat(response.headers().get("Allow")).contains("POST", "OPTIONS");
+        assertThat(response.at("/detail")).contains("/api/receipts", "/api/rejections", "/api/event-history");
+    }
+
+    @Test
     void pageShowsTheDescription() {
         String location = String.valueOf(get("/api/console/api").headers().get("Location"));
         Response page = get(location.replaceFirst("^https?://[^/]+", ""));
