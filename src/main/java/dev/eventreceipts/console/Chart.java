@@ -70,6 +70,10 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
             return label;
         }
 
+        public boolean isDuplicate() {
+            return this == DUPLICATE;
+        }
+
         /** A CSS class. */
         public String style() {
             return style;

@@ -36,7 +36,8 @@ class EventPages {
 
     private static final String COLUMNS = """
             recordedAt,event/source,event/id,event/type,event/subject,producer,consumer,inputSchemaVersion,duplicates,\
-            projection,id,inputSchemaVersionName,filteredBy,receivedAt,outcome,reason,count,resolution,firstSeenAt""";
+            projection,id,inputSchemaVersionName,filteredBy,receivedAt,outcome,reason,count,resolution,firstSeenAt,\
+            resultVersion,lastDuplicateAt""";
 
     /** The parameters that are not shown as a removable {@link Chip}, because the form always has a field for them. */
     private static final Set<String> WITHOUT_CHIP = Set.of("q", "producer", "type", "outcome", "period");

@@ -1,6 +1,7 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.Condition;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import java.util.ArrayList;
@@ -30,8 +31,34 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event) {
         return "@WebhookListener(" + String.join(", ", attributes) + ")";
     }
 
+    /**
+     * The YAML for a contract file. If the file may have no {@code accepts}, this is the whole block, because a block
+     * with only the new entry would reject the old versions. Versions that have a schema or other details are already
+     * listed in {@code accepts}, so then this is only the new entry.
+     */
+    public String accepts() {
+        List<AcceptedVersion> versions = contract.partFor(event).acceptedVersions();
+        List<String> names =
+                versions.stream().map(AcceptedVersion::nameOrNumber).toList();
+        boolean haveDetails = !versions.equals(AcceptedVersion.fromNames(names));
+        if (haveDetails) {
+            return entry();
+        }
+        List<String> lines = new ArrayList<>(List.of("accepts:"));
+        versions.forEach(version -> lines.add(toEntry(version)));
+        lines.add(entry());
+        return String.join("\n  ", lines);
+    }
+
+    private static String toEntry(AcceptedVersion version) {
+        String name = version.name();
+        return name == null
+                ? "- { version: %s }".formatted(version.version())
+                : "- { version: %s, name: %s }".formatted(version.version(), quote(name));
+    }
+
     /** The entry for {@code accepts} in a contract file. */
-    public String entry() {
+    private String entry() {
         if (isAccepted()) {
             return "- { version: %s }".formatted(VERSION_PLACEHOLDER);
         }

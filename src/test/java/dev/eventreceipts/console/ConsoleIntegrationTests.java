@@ -749,6 +749,88 @@ class ConsoleIntegrationTests {
     }
 
     @Test
+    void legendLeadsToTheDuplicatedEventsAndTheirExport() throws IOException {
+        deploy("bells", "{ id: bells, types: [bell.rung] }");
+        deliver("bell.rung", "rung-once", ReceiverClient.data(1, "paid"), 201);
+        deliver("bell.rung", "rung-twice", ReceiverClient.data(1, "paid"), 201);
+        deliver("bell.rung", "rung-twice", ReceiverClient.data(1, "paid"), 200);
+        deliver("bell.rung", "rung-wrongly", ReceiverClient.data(2, "paid"), 422);
+        try (WebClient browser = browser()) {
+            await().until(() -> open(browser, "/console/chart").querySelector(".legend .duplicates") != null);
+
+            HtmlPage list = open(browser, "/console/chart")
+                    .getAnchorByText("duplicates")
+                    .click();
+
+            assertThat(texts(list, "a.row")).contains("rung-twice").doesNotContain("rung-once", "rung-wrongly");
+            assertThat(texts(list, ".filters .chip")).singleElement().asString().startsWith("duplicated from");
+            assertThat(export(list, "CSV")).contains("rung-twice").doesNotContain("rung-once", "rung-wrongly");
+        }
+    }
+
+    @Test
+    void listMarksAnEventThatHasDuplicates() throws IOException {
+        String id = ReceiverClient.newId();
+        String list = "/console/events?id=" + id;
+        try (WebClient browser = browser()) {
+            deliver(id, ReceiverClient.data(1, "paid"), 201);
+            assertThat(texts(open(browser, list), "td:last-child small")).isEmpty();
+
+            deliver(id, ReceiverClient.data(1, "paid"), 200);
+            assertThat(texts(open(browser, list), "td:last-child small")).containsExactly("1 duplicate");
+        }
+    }
+
+    @Test
+    void eventPageNamesBothVersionsOfAReceipt() throws IOException {
+        deploy("lamps", "{ id: lamps, types: [lamp.lit], versions: [2], result-version: 7 }");
+        deliver("lamp.lit", "lit", ReceiverClient.data(2, "paid"), 201);
+        try (WebClient browser = browser()) {
+            HtmlPage page = open(browser, "/console/event?id=lit&source=" + ReceiverClient.SOURCE);
+
+            assertThat(page.asNormalizedText()).contains("schema version 2, result version 7");
+        }
+    }
+
+    @Test
+    void csvHasTheResultVersionAndTheLastDuplicate() {
+        String id = ReceiverClient.newId();
+        deliver(id, ReceiverClient.data(1, "paid"), 201);
+        deliver(id, ReceiverClient.data(1, "paid"), 200);
+        String lastDuplicateAt = receiver.get("/shop/receipts?id=" + id).at("/items/0/lastDuplicateAt");
+
+        assertThat(receiver.get("/shop/console/events?export=csv&id=" + id).text())
+                .contains(",resultVersion,lastDuplicateAt\n")
+                .endsWith(",\"1\",\"" + lastDuplicateAt + "\"\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            doors | ''                 | 1
+            gates | versions: [1, 3]   | 3
+            locks | versions: ["3*"]   | 31
+            """)
+    void snippetForAContractWithoutAcceptsKeepsTheOldVersions(String name, String versions, String oldVersion)
+            throws IOException {
+        String contract = "id: %s\ntypes: [%s]\n".formatted(name, name);
+        deploy(name, contract + versions);
+        deliver(name, ReceiverClient.newId(), "{\"schemaVersion\":2}", 422);
+        try (WebClient browser = browser()) {
+            HtmlPage incident = open(
+                    browser,
+                    "/console/incident?reason=schema-version-not-accepted&schemaVersion=2&consumer=" + name + "&type="
+                            + name);
+            String snippet = incident.querySelector(".repairs pre").getTextContent();
+            assertThat(snippet).startsWith("accepts:");
+
+            deploy(name, contract + snippet);
+        }
+
+        deliver(name, ReceiverClient.newId(), "{\"schemaVersion\":2}", 201);
+        deliver(name, ReceiverClient.newId(), "{\"schemaVersion\":" + oldVersion + "}", 201);
+    }
+
+    @Test
     void exportHasAllPagesOfTheFilteredList() throws IOException {
         String batch = IntStream.range(0, 201)
                 .mapToObj(n ->

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param inputSchemaVersion the contract's integer for the version of the data; 0 if it has none
  * @param inputSchemaVersionName the producer's name for that version; absent if the version was not given as text
+ * @param resultVersion the consumer's result version when the receipt was recorded. A message has the result version of
+ *     its last attempt, which can be newer
  * @param projection the values that the consumer read, a JSON object
  * @param adaptations the defaults and adapters that the projection contains, a JSON object; absent where there are none
  * @param filteredBy the condition of the contract's {@code when} that the event did not meet; absent if it met all. A

@@ -45,8 +45,9 @@ public class EventSearch {
     public Page<EventRow> find(ReceiptFilter filter, RejectionCriteria details, Paging paging) {
         EventOutcome outcome = filter.findOutcome().orElse(null);
         boolean wantsReceipts = details.isEmpty() && (outcome == null || !outcome.isOfRejections());
-        boolean wantsRejections =
-                (outcome == null || !outcome.rejections().isEmpty()) && !Boolean.TRUE.equals(filter.filtered());
+        boolean wantsRejections = (outcome == null || !outcome.rejections().isEmpty())
+                && !Boolean.TRUE.equals(filter.filtered())
+                && filter.duplicatedFrom() == null;
         Page<EventRow> accepted =
                 wantsReceipts ? receiptSearch.find(filter, paging).map(EventRow::of) : NONE;
         if (!wantsRejections) {

@@ -33,6 +33,7 @@ import tools.jackson.databind.node.StringNode;
  * @param to recorded before this time
  * @param receivedFrom first delivered at this time or later; a replay may have recorded it much later
  * @param receivedTo first delivered before this time
+ * @param duplicatedFrom the last duplicate came at this time or later, however old the receipt is
  */
 public record ReceiptFilter(
         @Nullable String q,
@@ -64,14 +65,30 @@ public record ReceiptFilter(
         @Nullable Instant from,
         @Nullable Instant to,
         @Nullable Instant receivedFrom,
-        @Nullable Instant receivedTo) {
+        @Nullable Instant receivedTo,
+        @Nullable Instant duplicatedFrom) {
 
     private static final ReceiptFilter ALL = forExport(null, null, null);
 
     /** The few filters that the export of events offers. */
     static ReceiptFilter forExport(@Nullable String source, @Nullable String type, @Nullable Long schemaVersion) {
         return new ReceiptFilter(
-                null, null, null, null, source, null, type, null, schemaVersion, null, null, null, null, null, null);
+                null,
+                null,
+                null,
+                null,
+                source,
+                null,
+                type,
+                null,
+                schemaVersion,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null);
     }
 
     ReceiptFilter withId(String id) {
@@ -103,7 +120,8 @@ public record ReceiptFilter(
                 from,
                 to,
                 receivedFrom,
-                receivedTo);
+                receivedTo,
+                duplicatedFrom);
     }
 
     /** Whether no filter is set apart from {@code from} and {@code to}. */
@@ -136,6 +154,7 @@ public record ReceiptFilter(
                 Conditions.equal("event.schemaVersion", nameAsJson()),
                 hasFilterResult(),
                 hasArrivedInPeriod(),
+                Conditions.between("lastDuplicateAt", duplicatedFrom, null),
                 findOutcome().map(EventOutcome::receipts).orElseGet(Specification::unrestricted),
                 findTerm().map(SearchTerm::receipts).orElseGet(Specification::unrestricted));
     }

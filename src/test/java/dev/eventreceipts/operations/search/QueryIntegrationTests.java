@@ -10,6 +10,7 @@ import dev.eventreceipts.fixtures.OnPostgres;
 import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +89,22 @@ class QueryIntegrationTests {
         @BeforeEach
         void connect() {
             receiver = new ReceiverClient(port);
+        }
+
+        @Test
+        void duplicatedFromFindsAnOlderReceiptByItsLastDuplicate() {
+            String id = ReceiverClient.newId();
+            receiver.binary(id, ReceiverClient.data(1, "paid"));
+            String query = "/receipts?consumer=" + FIRST + "&duplicatedFrom=";
+            assertThat(items(query + Instant.EPOCH + "&id=" + id)).isEmpty();
+
+            receiver.binary(id, ReceiverClient.data(1, "paid"));
+            receiver.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"));
+
+            Instant last = Instant.parse(
+                    receiver.items("/receipts", id).at("/0/lastDuplicateAt").asString());
+            assertThat(texts(items(query + last), "/event/id")).containsExactly(id);
+            assertThat(items(query + last.plusMillis(1))).isEmpty();
         }
 
         @Test
@@ -249,7 +266,7 @@ class QueryIntegrationTests {
 
         @ParameterizedTest
         @CsvSource(delimiter = '|', textBlock = """
-                /receipts?Source=x             | Unknown parameter; allowed are consumer, cursor, filtered, from, id, limit, outcome, producer, q, receivedFrom, receivedTo, schemaVersion, schemaVersionName, source, subject, to, type.
+                /receipts?Source=x             | Unknown parameter; allowed are consumer, cursor, duplicatedFrom, filtered, from, id, limit, outcome, producer, q, receivedFrom, receivedTo, schemaVersion, schemaVersionName, source, subject, to, type.
                 /rejections?size=5             | Unknown parameter; allowed are consumer, cursor, from, id, limit, producer, q, reason, resolution, schemaVersion, source, state, subject, to, type.
                 /event-history?source=x&id=x&limit=1 | Unknown parameter; allowed are id, source.
                 /events.jsonl?limit=1          | Unknown parameter; allowed are from, schemaVersion, source, to, type.
