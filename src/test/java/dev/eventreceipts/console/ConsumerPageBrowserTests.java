@@ -159,12 +159,13 @@ class ConsumerPageBrowserTests {
             browser.findElement(By.linkText("Process again")).click();
             Browsers.awaitText(browser, "main", "The active version is 1.");
             screenshot("process-again");
-            LocalDateTime now = LocalDateTime.now(zone).withNano(0);
+            LocalDateTime end = LocalDateTime.now(zone).withNano(0).plusSeconds(1);
+            await().until(() -> LocalDateTime.now(zone).isAfter(end));
             browser.executeScript(
                     "const form = document.querySelector('#process-again ~ form');"
                             + " form.from.value = arguments[0]; form.to.value = arguments[1]",
-                    now.minusHours(1).toString(),
-                    now.plusHours(1).toString());
+                    end.minusHours(1).toString(),
+                    end.toString());
             browser.findElement(By.cssSelector("#process-again ~ form button")).click();
             Browsers.awaitText(
                     browser, "main", "Resend 1 event?", "delivered with result version 1", "otherwise run first");

@@ -224,7 +224,7 @@ class MessageDetector implements IncidentDetector {
         CappedCount waiting = messageQueries.count(pause.consumer(), MessageState.ON_THE_WAY);
         String ended = pauses.hasConsumerEnded(pause)
                 ? " The consumer has ended, because no running instance declares it, so it misses new events."
-                        + " If you deploy it again, replay them before you resume it."
+                        + " If you deploy it again, replay them before you resume it, unless another id has handled them."
                 : "";
         return new Finding(
                 IncidentKind.CONSUMER_PAUSED,

@@ -24,12 +24,13 @@ public record MissingTarget(
      * that are newer than its oldest undelivered one.
      */
     private static final String AFTER_REMOVAL = """
-            Restore its file, listener or setting. All waiting events are then sent, even those that another id has \
-            handled. If you have changed the id, do not dismiss all events, because the new id lacks the earlier ones. \
-            Instead, pause both ids, and change the id back. If %1$s has ended by then, replay it from the arrival of \
-            the new id's oldest undelivered event, if there is one, and not for the whole missing period. Then dismiss \
-            only those events of %1$s whose page shows that the new id has handled them, resume %1$s, and retry its \
-            failed events. The new id then counts as removed on purpose""";
+            If you have changed the id by mistake, do not dismiss all events, because the new id lacks the earlier \
+            ones. Instead: (1) Pause both ids, decide about uncertain events, and change the id back. (2) If %1$s has \
+            ended by then, do not replay the whole missing period. Replay it only from the arrival of the new id's \
+            oldest undelivered event (failed ones too), if there is one, and let the replay finish. (3) Dismiss those \
+            events of %1$s whose page shows that the new id has delivered them. (4) Resume %1$s, and retry its failed \
+            events. (5) Treat the new id as removed on purpose. If you have removed %1$s by mistake, restore its file, \
+            listener or setting. All waiting events are then sent, even those that another id has handled""";
 
     String cause() {
         if (removal != null) {

@@ -180,9 +180,9 @@ public class MissedEventService implements IncidentDetector {
                 period.consumer(),
                 missed.cause,
                 "The consumer %s %s".formatted(period.consumer(), missed.summary()),
-                ("Its subscription was interrupted, for example by a rollback. %sTo process the events, choose Replay this"
+                ("Its subscription was interrupted, for example by a rollback. %s process the events, choose Replay this"
                                 + " period in the console, or POST %s to /replays. If the consumer is paused, replay before you resume it.")
-                        .formatted(missed.warning == null ? "" : missed.warning + " ", request),
+                        .formatted(missed.warning == null ? "To" : missed.warning + " Otherwise, to", request),
                 missed.total,
                 Objects.requireNonNull(period.from()));
     }

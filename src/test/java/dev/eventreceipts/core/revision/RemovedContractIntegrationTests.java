@@ -92,8 +92,8 @@ class RemovedContractIntegrationTests {
                 .containsSubsequence(
                         "no running instance declares the contract " + oldId,
                         oldId + ".yaml",
-                        "even those that another id has handled",
                         "If you have changed the id",
+                        "even those that another id has handled",
                         "If you have removed " + oldId + " on purpose");
         assertThat(log).doesNotContainPattern(newId + ".*" + SHARED_TARGET);
     }

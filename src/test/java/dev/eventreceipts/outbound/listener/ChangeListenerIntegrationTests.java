@@ -218,7 +218,7 @@ class ChangeListenerIntegrationTests {
                     .doesNotContain("Dismiss all");
             assertThat(openIncident(browser, "Events of forgotten cannot be delivered")
                             .asNormalizedText())
-                    .containsOnlyOnce("Restore its file, listener or setting")
+                    .containsOnlyOnce("restore its file, listener or setting")
                     .contains("Pause it now", "Wait until it has ended at", "change the id back")
                     .doesNotContain("Dismiss all");
             post("/consumers/forgotten/pause");
