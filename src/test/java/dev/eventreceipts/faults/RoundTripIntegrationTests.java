@@ -155,7 +155,7 @@ class RoundTripIntegrationTests {
         Stream.of("unordered", "ordered").forEach(listener -> assertHandledOnce(deliver(listener)));
     }
 
-    private static HikariDataSource createPool(String jdbcUrl, int size) {
+    static HikariDataSource createPool(String jdbcUrl, int size) {
         var pool = new HikariDataSource();
         pool.setJdbcUrl(jdbcUrl);
         pool.setUsername("postgres");

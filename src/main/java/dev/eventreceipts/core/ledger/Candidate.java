@@ -211,10 +211,6 @@ public sealed interface Candidate {
                     .toList();
         }
 
-        boolean isAcceptedByOnlyConsumer() {
-            return verdicts.size() == 1 && verdicts.get(0) instanceof Verdict.Accepted;
-        }
-
         UUID receiptId(Verdict verdict) {
             return receiptIds.get(verdicts.indexOf(verdict));
         }

@@ -5,35 +5,30 @@ import dev.eventreceipts.core.rejection.RejectionDetails;
 import dev.eventreceipts.core.rejection.RejectionStore;
 import dev.eventreceipts.core.traffic.TrafficCounter;
 import dev.eventreceipts.support.database.SqlWriter;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 
 /**
- * Records the deliveries that waited at the same moment, in three steps:
+ * Records the deliveries that waited at the same moment, in two steps:
  *
  * <ol>
- *   <li>Insert the receipts. {@link ReceiptTable#insertWithEventsAndMessages} has the SQL, which skips those that
- *       exist.
- *   <li>Compare the duplicates. {@link ResultResolver#decide} gives each event its result.
- *   <li>Store the rejections.
+ *   <li>{@link #insertReceipts} inserts all receipts that do not exist yet. A new event needs nothing more.
+ *   <li>{@link #recordRemaining} compares the other events with the existing receipts, counts the duplicates, and
+ *       stores the rejections.
  * </ol>
  *
- * <p>On PostgreSQL, each step commits by itself, unless the caller has begun a transaction.
+ * <p>On PostgreSQL, each statement commits by itself, unless the caller has begun a transaction. New events can
+ * therefore be answered between the steps.
  *
  * <p>Receipts are always written before rejections, and rows in the order of their ids. Groups can therefore wait for
  * one another, but never deadlock.
  */
 final class GroupRecorder {
-
-    /**
-     * A new receipt reuses another consumer's event row only up to this age, because retention may remove the row after
-     * an hour.
-     */
-    private static final Duration MAX_AGE_TO_SHARE = Duration.ofMinutes(30);
 
     private final SqlWriter writer;
     private final Instant now;
@@ -54,68 +49,84 @@ final class GroupRecorder {
         this.inserter = new ReceiptInserter(writer, now, receiptTable, trafficCounter);
     }
 
-    /** Records what producers have sent, and returns the result of each candidate, in the same order. */
+    /** Performs both steps, and returns the result of each candidate, in the same order. */
     List<RecordingResult> recordDeliveries(List<? extends Candidate> group) {
-        KnownReceipts known = insertReceipts(group);
-        List<RecordingResult> results = compareDuplicates(group, known);
-        return storeRejections(group, results);
+        return recordRemaining(group, insertReceipts(group));
     }
 
     /**
-     * Inserts a receipt for each consumer that accepts an event, unless it exists. Returns the new and the existing
-     * receipts of the events.
+     * Inserts a receipt for each consumer that accepts an event, unless it exists. The whole group shares one insert,
+     * because several inserts could reorder a batch. Nothing is inserted if any candidate has a tombstone.
+     *
+     * @return the inserted receipts
      */
-    private KnownReceipts insertReceipts(List<? extends Candidate> group) {
+    KnownReceipts insertReceipts(List<? extends Candidate> group) {
         group.forEach(inserter::timeOf); // Assigns the times in the order of arrival.
-        List<Candidate.Valid> events = group.stream()
+        List<Candidate.Valid> events = validAmong(group);
+        List<UUID> tombstoneIds = group.stream()
+                .flatMap(candidate -> candidate.tombstoneIds().stream())
+                .toList();
+        KnownReceipts inserted = new KnownReceipts(events);
+        inserter.tryInsert(proposeMissing(events, inserted).values(), tombstoneIds)
+                .forEach(inserted::add);
+        return inserted;
+    }
+
+    /** Whether the candidate has a consumer, and has itself inserted the receipt of every subscribed consumer. */
+    @SuppressWarnings("ReferenceEquality") // Of two equal deliveries, only one has inserted the receipt.
+    boolean isNewEvent(Candidate candidate) {
+        return candidate instanceof Candidate.Valid event
+                && !event.receiptIds().isEmpty()
+                && event.receiptIds().stream().allMatch(id -> inserter.firstDeliveryOf(id) == event);
+    }
+
+    /** Returns the results of {@linkplain #isNewEvent new events}, without using the database. */
+    List<RecordingResult> resultsOfNewEvents(List<Candidate> events, KnownReceipts inserted) {
+        ResultResolver resolver = ResultResolver.forDeliveries(inserted, inserter::firstDeliveryOf, now);
+        return events.stream().map(resolver::decide).toList();
+    }
+
+    /**
+     * Finishes the candidates that are not answered yet, and returns their results in the same order.
+     *
+     * @param known what {@link #insertReceipts} has returned for their group
+     */
+    List<RecordingResult> recordRemaining(List<? extends Candidate> remaining, KnownReceipts known) {
+        if (known.isEmpty()) { // An inserted receipt proves that the group has no tombstone.
+            receiptTable.findErased(writer, remaining, Candidate::tombstoneIds).forEach(known::addErased);
+        }
+        List<Candidate.Valid> events = validAmong(remaining);
+        receiptTable.forEach(writer, known.missingAmong(findPossibleReceiptIds(events, known)), known::add);
+        // A receipt is still missing only if a tombstone has stopped the insert, or retention has just removed it.
+        KnownReceipts all = inserter.insertOrFind(proposeMissing(events, known), known);
+        return storeRejections(remaining, compareDuplicates(remaining, all));
+    }
+
+    private static List<Candidate.Valid> validAmong(List<? extends Candidate> candidates) {
+        return candidates.stream()
                 .filter(Candidate.Valid.class::isInstance)
                 .map(Candidate.Valid.class::cast)
                 .toList();
-        boolean isFastPath =
-                events.size() == group.size() && events.stream().allMatch(Candidate.Valid::isAcceptedByOnlyConsumer);
-        KnownReceipts known = isFastPath ? insertWithoutSearch(events) : findExisting(group, events);
-        // Inserts the receipts that are still missing. After the fast path, there are usually none.
-        return inserter.insertOrFind(proposeWithMessages(events, known), known);
     }
 
-    /**
-     * Inserts the receipts without first looking for existing receipts or tombstones. This is the fast path: if each
-     * event is a first delivery to a single consumer, the insert is normally the only statement. If any of the events
-     * has a tombstone, nothing is inserted here, and the caller inserts the receipts of the other events.
-     */
-    private KnownReceipts insertWithoutSearch(List<Candidate.Valid> events) {
-        KnownReceipts none = new KnownReceipts(events);
-        Map<UUID, NewReceipt> proposed = proposeWithMessages(events, none);
-        List<KnownReceipt> inserted = inserter.tryInsert(
-                proposed.values(),
-                events.stream()
-                        .flatMap(candidate -> candidate.tombstoneIds().stream())
-                        .toList());
-        KnownReceipts known = inserted.size() == proposed.size() ? none : findExisting(events, events);
-        // A receipt that has just been loaded is newer, because an erasure may have changed it since the insert.
-        inserted.stream().filter(receipt -> !known.exists(receipt.id())).forEach(known::add);
-        receiptTable.forEach(writer, known.missingAmong(proposed.keySet()), known::add);
-        return known;
-    }
-
-    /**
-     * Loads tombstones and existing receipts. If the only consumer of an event accepts it, its receipt is loaded later,
-     * and only if inserting a new one fails.
-     */
-    private KnownReceipts findExisting(List<? extends Candidate> group, List<Candidate.Valid> events) {
-        KnownReceipts known = new KnownReceipts(events);
-        receiptTable.findErased(writer, group, Candidate::tombstoneIds).forEach(known::addErased);
-        List<Candidate.Valid> searched = events.stream()
-                .filter(candidate -> !candidate.isAcceptedByOnlyConsumer() || known.isErased(candidate))
-                .toList();
-        receiptTable.forEachOfEvents(writer, searched, known::add);
-        return known;
-    }
-
-    private Map<UUID, NewReceipt> proposeWithMessages(List<Candidate.Valid> events, KnownReceipts known) {
-        Map<UUID, NewReceipt> proposed = inserter.propose(events, known, now.minus(MAX_AGE_TO_SHARE));
+    private Map<UUID, NewReceipt> proposeMissing(List<Candidate.Valid> events, KnownReceipts known) {
+        Map<UUID, NewReceipt> proposed = inserter.propose(events, known, inserter::newEventKey);
         proposed.replaceAll((receiptId, receipt) -> receipt.withMessage());
         return proposed;
+    }
+
+    /**
+     * Returns the ids of the receipts that these events may duplicate. An event that is erased or has no consumer needs
+     * a query, because it may duplicate the receipt of a former consumer.
+     */
+    private Set<UUID> findPossibleReceiptIds(List<Candidate.Valid> events, KnownReceipts known) {
+        List<UUID> searched = events.stream()
+                .filter(event -> event.verdicts().isEmpty() || known.isErased(event))
+                .map(Candidate.Valid::contentId)
+                .toList();
+        Set<UUID> ids = new HashSet<>(receiptTable.findReceiptIdsOfEvents(writer, searched));
+        events.forEach(event -> ids.addAll(event.receiptIds()));
+        return ids;
     }
 
     /** Tells first deliveries, duplicates and rejections apart, and counts each duplicate in its receipt. */

@@ -86,6 +86,10 @@ final class KnownReceipts {
         return matchingEvents.getOrDefault(receipt.id(), Set.of()).contains(candidate);
     }
 
+    boolean isEmpty() {
+        return ids.isEmpty();
+    }
+
     boolean exists(UUID receiptId) {
         return ids.contains(receiptId);
     }

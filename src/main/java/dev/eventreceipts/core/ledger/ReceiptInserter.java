@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.ConcurrencyFailureException;
 
@@ -63,11 +64,14 @@ final class ReceiptInserter {
     /**
      * Builds a receipt to insert for each consumer that accepts an event and has no known receipt. If several events
      * have the same source and id, the first one gets the receipt.
+     *
+     * @param eventKeys chooses the row of the event to which all its new receipts refer
      */
-    Map<UUID, NewReceipt> propose(List<Candidate.Valid> events, KnownReceipts known, Instant shareAfter) {
+    Map<UUID, NewReceipt> propose(
+            List<Candidate.Valid> events, KnownReceipts known, Function<Candidate.Valid, UUID> eventKeys) {
         Map<UUID, NewReceipt> proposed = new LinkedHashMap<>();
         for (Candidate.Valid candidate : events) {
-            UUID eventKey = chooseEventKey(candidate, known, shareAfter);
+            UUID eventKey = eventKeys.apply(candidate);
             for (Verdict.Accepted verdict : candidate.acceptances()) {
                 UUID receiptId = candidate.receiptId(verdict);
                 if (!known.exists(receiptId) && !known.isErased(candidate)) {
@@ -85,22 +89,8 @@ final class ReceiptInserter {
         return proposed;
     }
 
-    /**
-     * Returns the key of the event row to which the new receipts will refer. Consumers share one row of a producer's
-     * event: if another consumer has stored the event after {@code shareAfter}, this is the key of that row, and no
-     * second row is inserted.
-     */
-    private UUID chooseEventKey(Candidate.Valid candidate, KnownReceipts known, Instant shareAfter) {
-        for (KnownReceipt other : known.withContentOf(candidate)) {
-            boolean isAvailable =
-                    !other.dataRemoved() && Ids.timeOf(other.eventKey()).isAfter(shareAfter);
-            boolean wouldLoseRequest = candidate.delivery().request() != null && !other.hasRequest();
-            boolean hasSameProducer =
-                    Objects.equals(candidate.delivery().producer(), other.view().producer());
-            if (isAvailable && hasSameProducer && other.hasVersionOf(candidate) && !wouldLoseRequest) {
-                return other.eventKey();
-            }
-        }
+    /** The key of a new row for this event. */
+    UUID newEventKey(Candidate.Valid candidate) {
         return Ids.eventKey(timeOf(candidate), candidate.contentHash());
     }
 
@@ -134,6 +124,9 @@ final class ReceiptInserter {
      * @param tombstoneIds nothing is inserted if any of these tombstones exists
      */
     List<KnownReceipt> tryInsert(Collection<NewReceipt> proposed, List<UUID> tombstoneIds) {
+        if (proposed.isEmpty()) {
+            return List.of();
+        }
         Map<UUID, ReceiptKind> actualKinds = new HashMap<>();
         proposed.forEach(receipt -> actualKinds.put(receipt.id(), receipt.kind(now)));
         Map<UUID, RegisteredKind> kinds = trafficCounter.register(writer, actualKinds, now);

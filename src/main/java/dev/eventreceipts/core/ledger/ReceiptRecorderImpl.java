@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,11 +29,11 @@ import org.springframework.transaction.TransactionException;
 
 /**
  * Implements {@link ReceiptRepository#record} with group commit: deliveries that wait at the same moment share their
- * statements and commits. A request waits in a queue, from which a writer thread takes a group and passes it to
- * {@link GroupRecorder#recordDeliveries}.
+ * statements and commits. A request waits in a queue, from which a writer thread takes a group and passes it to a
+ * {@link GroupRecorder}.
  *
- * <p>If the database is unavailable, all deliveries of the group fail. After any other failure, each event is written
- * again separately, so that one bad event never fails the others, whatever it throws.
+ * <p>If the database is unavailable, all unanswered deliveries of the group fail. After any other failure, each of
+ * their events is written again separately, so that one bad event never fails the others, whatever it throws.
  */
 class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
 
@@ -45,6 +46,7 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ReceiptRepository.class);
 
     private final SqlWriter writer;
+    private final boolean needsTransaction;
     private final DatabaseClock clock;
     private final ReceiptTable receiptTable;
     private final RejectionStore rejectionStore;
@@ -65,6 +67,7 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
             ApplicationEventPublisher publisher,
             VitalThreadMonitor monitor) {
         this.writer = database.deliveries();
+        this.needsTransaction = database.dialect().writersTakeTurns();
         this.clock = clock;
         this.receiptTable = receiptTable;
         this.rejectionStore = rejectionStore;
@@ -101,7 +104,11 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
         GroupRecorder recorder =
                 new GroupRecorder(writer, clock.instant(), receiptTable, rejectionStore, trafficCounter);
         try {
-            writeTogether(group, recorder);
+            if (needsTransaction) {
+                writeInTransaction(group, recorder);
+            } else {
+                writeInTwoSteps(group, recorder);
+            }
             logRecovery();
         } catch (DataAccessResourceFailureException | TransactionException e) {
             group.forEach(delivery -> delivery.results.completeExceptionally(e));
@@ -118,13 +125,41 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
         }
     }
 
-    private void writeTogether(List<Pending> group, GroupRecorder recorder) {
+    /**
+     * Answers the deliveries that have only new events as soon as the insert has committed, so that they do not wait
+     * for the duplicates and rejections of their group.
+     */
+    private void writeInTwoSteps(List<Pending> group, GroupRecorder recorder) {
+        Predicate<Pending> hasOnlyNewEvents =
+                delivery -> delivery.candidates.stream().allMatch(recorder::isNewEvent);
+
+        KnownReceipts inserted = recorder.insertReceipts(candidatesOf(group));
+        List<Pending> finished = group.stream().filter(hasOnlyNewEvents).toList();
+        answer(finished, recorder.resultsOfNewEvents(candidatesOf(finished), inserted), recorder);
+
+        List<Pending> remaining =
+                group.stream().filter(hasOnlyNewEvents.negate()).toList();
+        answer(remaining, recorder.recordRemaining(candidatesOf(remaining), inserted), recorder);
+    }
+
+    /** On H2, both steps share a transaction, so no delivery may be answered between them. */
+    private void writeInTransaction(List<Pending> group, GroupRecorder recorder) {
+        List<RecordingResult> results =
+                writer.inTransactionWithShortLockTimeout(() -> recorder.recordDeliveries(candidatesOf(group)));
+        answer(group, results, recorder);
+    }
+
+    private static List<Candidate> candidatesOf(List<Pending> deliveries) {
         List<Candidate> candidates = new ArrayList<>();
-        group.forEach(delivery -> candidates.addAll(delivery.candidates));
-        List<RecordingResult> results = writer.inSteps(() -> recorder.recordDeliveries(candidates));
+        deliveries.forEach(delivery -> candidates.addAll(delivery.candidates));
+        return candidates;
+    }
+
+    /** @param results the committed result of each candidate of the deliveries, in the same order */
+    private void answer(List<Pending> deliveries, List<RecordingResult> results, GroupRecorder recorder) {
         afterCommit(results, recorder);
         int start = 0;
-        for (Pending delivery : group) {
+        for (Pending delivery : deliveries) {
             int end = start + delivery.candidates.size();
             delivery.results.complete(results.subList(start, end));
             start = end;
@@ -135,7 +170,7 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
         try {
             List<RecordingResult> results = new ArrayList<>();
             for (Candidate candidate : delivery.candidates) {
-                if (delivery.results.isDone()) { // Its request has timed out.
+                if (delivery.results.isDone()) { // It was answered after the insert, or its request has timed out.
                     return;
                 }
                 results.add(writeAlone(candidate, recorder));

@@ -80,13 +80,25 @@ final class ReplayRecorder {
         return known;
     }
 
-    /**
-     * Builds the receipts that a replay has to insert. If another consumer has already stored the event, they refer to
-     * that row. It may be of any age, because retention {@linkplain ReceiptTable#pauseRetention is paused} and cannot
-     * delete it meanwhile.
-     */
     private Map<UUID, NewReceipt> proposeMissing(List<Candidate.Valid> events, KnownReceipts known) {
-        return inserter.propose(events, known, Instant.MIN);
+        return inserter.propose(events, known, candidate -> chooseEventKey(candidate, known));
+    }
+
+    /**
+     * Returns the key of the row in which another consumer has stored the event, or else that of a new row. A row of
+     * any age can be shared, because retention {@linkplain ReceiptTable#pauseRetention is paused} and cannot delete it
+     * meanwhile.
+     */
+    private UUID chooseEventKey(Candidate.Valid candidate, KnownReceipts known) {
+        for (KnownReceipt other : known.withContentOf(candidate)) {
+            boolean wouldLoseRequest = candidate.delivery().request() != null && !other.hasRequest();
+            boolean hasSameProducer =
+                    Objects.equals(candidate.delivery().producer(), other.view().producer());
+            if (!other.dataRemoved() && hasSameProducer && other.hasVersionOf(candidate) && !wouldLoseRequest) {
+                return other.eventKey();
+            }
+        }
+        return inserter.newEventKey(candidate);
     }
 
     /**

@@ -9,17 +9,18 @@
  *       {@link dev.eventreceipts.core.ledger.Candidate} for each event, to
  *       {@link dev.eventreceipts.core.ledger.ReceiptRepository#record} and waits.
  *   <li>The repository's fragment, {@code ReceiptRecorderImpl}, hands all deliveries that wait at that moment to one
- *       writer thread, as a group. {@code GroupRecorder.recordDeliveries} performs the next three steps.
+ *       writer thread, as a group. {@code GroupRecorder} writes it.
  *   <li><b>Insert the receipts,</b> one for each consumer that accepts an event. A receipt's id comes from source, id
  *       and consumer, so the primary key lets exactly one delivery win, on any number of instances.
  *       {@code ReceiptTable} inserts the receipt, the event and the outbox message together. On PostgreSQL it is one
- *       statement, and a group of first deliveries for one consumer needs no other. An event with a tombstone gets no
- *       receipt.
+ *       statement. An event with a tombstone gets no receipt.
+ *   <li><b>Answer the new events.</b> A delivery is complete if each of its events has inserted a receipt for every
+ *       subscribed consumer. On H2 it still waits, because all steps share one transaction there.
  *   <li><b>Compare the duplicates.</b> Where a receipt exists already, it is read. {@code ResultResolver} then gives
  *       each event its result: first delivery, duplicate, identity conflict, or rejected by a contract. Duplicates are
  *       counted in their receipts.
  *   <li><b>Store the rejections.</b> Rejected inputs go to the {@link dev.eventreceipts.core.rejection.RejectionStore}.
- *   <li>Only now does each request get its {@link dev.eventreceipts.core.ledger.RecordingResult}. The
+ *   <li>Each remaining request gets its {@link dev.eventreceipts.core.ledger.RecordingResult}. The
  *       {@link dev.eventreceipts.support.database.Dialect} has made sure that all commits are on disk.
  * </ol>
  *

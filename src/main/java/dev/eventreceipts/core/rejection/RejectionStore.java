@@ -12,8 +12,10 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -33,15 +35,47 @@ public class RejectionStore {
     private static final String TABLE = "event_receipts_rejection";
 
     /**
-     * Counts one more delivery of a rejected input, and reopens the rejection. The flag {@code unhandled} (see
-     * {@link UnhandledTypePolicy}) lets a rejection expire without an incident. It is never newly set on an open
-     * rejection, because that is waiting for a person's decision.
+     * The assignments that count more deliveries of a rejected input, and reopen the rejection. The flag
+     * {@code unhandled} (see {@link UnhandledTypePolicy}) lets a rejection expire without an incident. It is never
+     * newly set on an open rejection, because that is waiting for a person's decision.
      */
-    private static final String COUNT_DELIVERY = """
-            update event_receipts_rejection set seen = seen + 1, last_seen_at = ?, offered_to = ?,
-                unhandled = (? and (unhandled or resolution <> 'open')),
-                resolution = 'open', closed_at = null, receipts = null
-            where id = ?""";
+    private static final String COUNT_AND_REOPEN = """
+            seen = stored.seen + %s, last_seen_at = %s, offered_to = %s,
+            unhandled = (%s and (stored.unhandled or stored.resolution <> 'open')),
+            resolution = 'open', closed_at = null, receipts = null""";
+
+    private static final String COUNT_DELIVERY = "update event_receipts_rejection stored set "
+            + COUNT_AND_REOPEN.formatted("1", "?", "?", "?") + " where id = ?";
+
+    /**
+     * Inserts or counts rejections on PostgreSQL. Each parameter is an array with one element for each row, and
+     * {@code %s} is the condition that makes the commit durable. An element cannot be an array itself, so
+     * {@code offered_to} is joined with commas, which a consumer's id never contains.
+     */
+    private static final String UPSERT = """
+            insert into event_receipts_rejection as stored (
+                id, first_seen_at, last_seen_at, seen, state, reason, consumer, violations, cause, offered_to, unhandled,
+                source, source_hash, event_id, type, subject, schema_version, producer, headers, webhook_context, body, size)
+            select
+                unnest(:id::uuid[]), unnest(:first_seen_at::timestamptz[]), unnest(:last_seen_at::timestamptz[]),
+                unnest(:seen::integer[]), unnest(:state::varchar[]), unnest(:reason::varchar[]),
+                unnest(:consumer::varchar[]), unnest(:violations::varchar[]), unnest(:cause::bigint[]),
+                string_to_array(unnest(:offered_to::varchar[]), ','), unnest(:unhandled::boolean[]),
+                unnest(:source::varchar[]), unnest(:source_hash::bigint[]), unnest(:event_id::varchar[]),
+                unnest(:type::varchar[]), unnest(:subject::varchar[]), unnest(:schema_version::varchar[]),
+                unnest(:producer::varchar[]), unnest(:headers::varchar[]), unnest(:webhook_context::varchar[]),
+                unnest(:body::bytea[]), unnest(:size::integer[])
+            where %s
+            on conflict (id) do update set
+            """
+            + COUNT_AND_REOPEN.formatted(
+                    "excluded.seen", "excluded.last_seen_at", "excluded.offered_to", "excluded.unhandled");
+
+    /**
+     * The most bytes of input in one {@link #UPSERT}. The driver copies them all into memory, so a webhook of 25 MB
+     * that ten consumers reject would need 250 MB.
+     */
+    private static final int MAX_BYTES_OF_UPSERT = 4 << 20;
 
     private static final String SELECT_IDS = "select id from event_receipts_rejection where id = any(?)";
 
@@ -90,9 +124,41 @@ public class RejectionStore {
         if (rejections.isEmpty()) {
             return;
         }
+        long bytes = rejections.stream()
+                .mapToLong(rejection -> rejection.delivery().size())
+                .sum();
+        if (database.dialect().writesGroupInOneStatement() && bytes <= MAX_BYTES_OF_UPSERT) {
+            upsert(writer, rejections, now);
+        } else {
+            storeRowByRow(writer, rejections, now);
+        }
+    }
+
+    /** If an input came several times, its first delivery is stored, with the consumers of its last one. */
+    private void upsert(SqlWriter writer, List<NewRejection> rejections, Instant now) {
+        Map<UUID, Integer> counts = new HashMap<>();
+        Map<UUID, String> lastOfferedTo = new HashMap<>();
+        for (NewRejection rejection : rejections) {
+            counts.merge(rejection.id(), 1, Integer::sum);
+            lastOfferedTo.put(rejection.id(), String.join(",", rejection.offeredTo()));
+        }
+        Rows<NewRejection> rows = toRows(rejections, now)
+                .column("seen", Integer.class, rejection -> counts.get(rejection.id()))
+                .column("offered_to", String.class, rejection -> lastOfferedTo.get(rejection.id()));
+        writer.sql(UPSERT.formatted(database.dialect().durable()))
+                .params(rows.asArrays(""))
+                .update();
+    }
+
+    private void storeRowByRow(SqlWriter writer, List<NewRejection> rejections, Instant now) {
         Set<UUID> stored = findIds(writer, SELECT_IDS, rejections);
+        Rows<NewRejection> missing = toRows(without(stored, rejections), now)
+                .column(
+                        "offered_to",
+                        SqlArrayValue.class,
+                        rejection -> SqlValues.array(String.class, rejection.offeredTo()));
         writer.runAtomically(() -> {
-            writer.insertMissingRowByRow(toRows(without(stored, rejections), now));
+            writer.insertMissingRowByRow(missing);
             countDeliveries(writer, rejections, now);
         });
     }
@@ -134,7 +200,7 @@ public class RejectionStore {
     private Rows<NewRejection> toRows(List<NewRejection> rejections, Instant now) {
         return new Rows<>(TABLE, rejections, "id", NewRejection::id)
                 .column("first_seen_at", OffsetDateTime.class, each -> SqlValues.timestamp(each.firstSeenAt()))
-                // Inserted with its final value, so that the following COUNT_DELIVERY changes no index.
+                // Inserted with its final value, so that a following COUNT_DELIVERY changes no index.
                 .column("last_seen_at", OffsetDateTime.class, each -> SqlValues.timestamp(each.lastSeenAt(now)))
                 // Why it was rejected
                 .column("state", String.class, each -> each.details().state().text())
@@ -142,7 +208,6 @@ public class RejectionStore {
                 .column("consumer", String.class, each -> each.details().consumer())
                 .column("violations", String.class, each -> json(each.details().violations()))
                 .column("cause", Long.class, RejectionStore::hashOfCause)
-                .column("offered_to", SqlArrayValue.class, each -> SqlValues.array(String.class, each.offeredTo()))
                 .column("unhandled", Boolean.class, this::isUnhandled)
                 // What could be read of the event
                 .column("source", String.class, each -> storable(each.event().source()))

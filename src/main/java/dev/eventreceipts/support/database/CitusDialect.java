@@ -43,7 +43,7 @@ final class CitusDialect extends PostgresDialect {
      * deliveries.
      */
     @Override
-    public boolean insertsIntoSeveralTables() {
+    public boolean writesGroupInOneStatement() {
         return false;
     }
 

@@ -100,8 +100,11 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
     /** An SQL condition that makes the commit of its statement durable. It is always true, or else it fails. */
     String durable();
 
-    /** Whether one statement may insert into several tables. */
-    boolean insertsIntoSeveralTables();
+    /**
+     * Whether one statement can insert a group's receipts with their events and messages, and another one its
+     * rejections, without a transaction.
+     */
+    boolean writesGroupInOneStatement();
 
     /** Inserts the rows whose keys do not exist yet, and returns their keys. Call it in a transaction. */
     Set<UUID> insertAndReturnKeys(JdbcTemplate jdbc, Rows<?> rows);

@@ -143,7 +143,7 @@ final class H2Dialect implements Dialect {
     }
 
     @Override
-    public boolean insertsIntoSeveralTables() {
+    public boolean writesGroupInOneStatement() {
         return false;
     }
 

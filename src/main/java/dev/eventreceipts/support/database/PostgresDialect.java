@@ -255,7 +255,7 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     }
 
     @Override
-    public boolean insertsIntoSeveralTables() {
+    public boolean writesGroupInOneStatement() {
         return true;
     }
 

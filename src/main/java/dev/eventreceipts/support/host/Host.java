@@ -9,12 +9,14 @@ import org.springframework.core.env.Environment;
 /**
  * The application that the receiver runs in. The receiver has a separate application context, so it looks up the
  * application's beans and settings explicitly through this record.
+ *
+ * @param isStandalone whether this is the standalone program, whose {@code application.yaml} says so, and not a user's
+ *     application
  */
-public record Host(ApplicationContext context) {
+public record Host(ApplicationContext context, boolean isStandalone) {
 
-    /** Whether this is the standalone program, whose {@code application.yaml} says so, and not a user's application. */
-    public boolean isStandalone() {
-        return context.getEnvironment().getProperty("standalone.program", Boolean.class, false);
+    public Host(ApplicationContext context) {
+        this(context, context.getEnvironment().getProperty("standalone.program", Boolean.class, false));
     }
 
     /** Whether {@code @SpringBootTest} has started the application. It always adds a property source of this name. */

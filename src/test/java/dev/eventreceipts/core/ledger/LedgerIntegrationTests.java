@@ -18,7 +18,6 @@ import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.DeliveryState;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Header;
-import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.Violation;
@@ -60,7 +59,8 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.springframework.boot.test.web.server.LocalServerPort;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.orm.jpa.JpaTransactionManager;
@@ -191,27 +191,6 @@ class LedgerIntegrationTests {
                     .isEqualTo(receipt(results.get(0)).event().eventKey());
         }
 
-        /** The group's first statement inserts the new receipt. Because of the duplicate, more statements follow. */
-        @Test
-        void resultHasNoDataThatWasErasedAfterTheInsert(
-                @ReceiverBean DataSource dataSource, @LocalServerPort int port) {
-            var duplicate = paid(ReceiverClient.newId());
-            record(duplicate);
-            SqlWriter writer = beforeEachStatement(dataSource, () -> {
-                if (statements.incrementAndGet() == 2) {
-                    eraseEvent(new ReceiverClient(port));
-                }
-            });
-
-            RecordingResult result = recorder(writer, clock.instant())
-                    .recordDeliveries(List.of(paid(id), duplicate))
-                    .get(0);
-
-            assertThat(result.receipts())
-                    .singleElement()
-                    .satisfies(entry -> assertThat(entry.receipt().projection()).doesNotContain("paid"));
-        }
-
         /**
          * Joins used to compare every row with every other, so duplicates were answered 503 until the next analysis.
          */
@@ -252,25 +231,14 @@ class LedgerIntegrationTests {
             return new GroupRecorder(writer, now, receiptTable, rejectionStore, trafficCounter);
         }
 
-        private void eraseEvent(ReceiverClient client) {
-            String request =
-                    "{\"source\":\"%s\",\"id\":\"%s\",\"reason\":\"a test\"}".formatted(ReceiverClient.SOURCE, id);
-            String erasure = client.postJson("/erasures", request).headers().get("Location");
-            await().until(() -> client.get(erasure).at("/state").equals("finished"));
-        }
-
-        private SqlWriter counting(DataSource dataSource) {
-            return beforeEachStatement(dataSource, statements::incrementAndGet);
-        }
-
         /** Outside a transaction, each statement takes a connection. */
-        private SqlWriter beforeEachStatement(DataSource dataSource, Runnable action) {
+        private SqlWriter counting(DataSource dataSource) {
             return new SqlWriter(
                     database.dialect(),
                     new DelegatingDataSource(dataSource) {
                         @Override
                         public Connection getConnection() throws SQLException {
-                            action.run();
+                            statements.incrementAndGet();
                             return super.getConnection();
                         }
                     },
@@ -396,28 +364,19 @@ class LedgerIntegrationTests {
         }
 
         @Test
-        void laterConsumersShareTheStoredEvent() {
+        void replaySharesTheStoredEvent() {
             record(with(paid(id), accepted("a@1", "paid"), rejecting("b@1")));
 
-            RecordingResult delivered = record(with(paid(id), accepted("a@1", "paid"), accepted("b@1", "paid")));
             List<RecordingResult> replayed = transactions.execute(
-                    status -> ledgerReplay.replay(List.of(with(paid(id), accepted("c@1", "paid")))));
+                    status -> ledgerReplay.replay(List.of(with(paid(id), accepted("b@1", "paid")))));
 
-            assertThat(List.of(delivered, replayed.get(0))).allMatch(RecordingResult::hasEffect);
+            assertThat(replayed).singleElement().matches(RecordingResult::hasEffect);
             assertThat(count("event")).isOne();
         }
 
         @Test
         void deliveryDoesNotShareAnEventThatRetentionMayBeRemoving() {
-            StoredReceipt first = receipt(record(with(paid(id), accepted("a@1", "paid"))));
-            UUID old = Ids.eventKey(
-                    first.recordedAt().minusSeconds(3600), first.event().contentHash());
-            jdbc.sql("update event_receipts_event set id = ? where id = ?")
-                    .params(old, first.event().eventKey())
-                    .update();
-            jdbc.sql("update event_receipts_receipt set event = ? where id = ?")
-                    .params(old, first.id())
-                    .update();
+            record(with(paid(id), accepted("a@1", "paid")));
 
             RecordingResult later = record(with(paid(id), accepted("a@1", "paid"), accepted("b@1", "paid")));
 
@@ -474,6 +433,48 @@ class LedgerIntegrationTests {
             assertThat(json.at("/resolution").stringValue()).isEqualTo("open");
             assertThat(json.at("/violations/0/detail").stringValue()).isEqualTo("Accepted: 1, 2.");
             assertThat(json.at("/input/headers/0/name").stringValue()).isEqualTo("Content-Type");
+        }
+
+        /** Inputs of several megabytes are stored row by row on PostgreSQL too. */
+        @ParameterizedTest
+        @ValueSource(ints = {2, 2_200_000})
+        void inputThatIsRepeatedInOneGroupIsCountedEachTimeAndKeepsItsLastConsumers(int bytes) {
+            var delivery = new Delivery(null, List.of(), new byte[bytes]);
+            var first = new Candidate.Valid(
+                    paid(id).event(), delivery, List.of(rejecting("a@1")), Candidates.NO_CONTRACTS, null);
+            var last = with(first, rejecting("a@1"), accepted("b@1", "paid"));
+
+            Rejection inserted = rejection(receipts.record(List.of(first, last), ReceiptRepository.TIMEOUT)
+                    .get(0));
+            Rejection updated = rejection(receipts.record(List.of(last, first), ReceiptRepository.TIMEOUT)
+                    .get(0));
+
+            assertThat(inserted.count()).isEqualTo(2);
+            assertThat(inserted.offeredTo()).containsExactly("a@1", "b@1");
+            assertThat(updated.count()).isEqualTo(4);
+            assertThat(updated.offeredTo()).containsExactly("a@1");
+            assertThat(updated.firstSeenAt()).isEqualTo(inserted.firstSeenAt());
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"resolved", "dismissed"})
+        void anotherDeliveryReopensAClosedRejection(String resolution) {
+            UUID rejection = rejection(record(rejected(id, "paid"))).id();
+            jdbc.sql("""
+                    update event_receipts_rejection
+                    set resolution = ?, closed_at = last_seen_at, receipts = array[id], unhandled = true where id = ?""").params(resolution, rejection).update();
+
+            record(rejected(id, "paid"));
+
+            assertThat(jdbc.sql("select * from event_receipts_rejection where id = ? and last_seen_at > first_seen_at")
+                            .param(rejection)
+                            .query()
+                            .singleRow())
+                    .containsEntry("seen", 2L)
+                    .containsEntry("resolution", "open")
+                    .containsEntry("unhandled", false)
+                    .containsEntry("closed_at", null)
+                    .containsEntry("receipts", null);
         }
 
         @Test
