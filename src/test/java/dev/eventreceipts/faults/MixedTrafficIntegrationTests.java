@@ -227,10 +227,12 @@ class MixedTrafficIntegrationTests {
 
     /** Keeps every writer busy with another request until all of these are waiting. */
     private List<Future<Response>> postInOneGroup(String... bodies) {
+        post(newEvent("single", 1)); // The first receipt loads the traffic statistics, and holds their lock meanwhile.
+        await().until(() -> countThreadsIn("write") == 0);
         writersMayRun = new CompletableFuture<>();
-        for (int busy = 1; busy <= running.bean(Database.class).dialect().maxWriters(); busy++) {
+        for (long busy = 1; busy <= running.bean(Database.class).dialect().maxWriters(); busy++) {
             producers.execute(() -> post(newEvent("single", 1)));
-            await().until(writersMayRun::getNumberOfDependents, Predicate.isEqual(busy));
+            await().until(() -> countThreadsIn("write"), Predicate.isEqual(busy));
         }
         await().until(() -> countThreadsIn("record") == 0); // Those requests have timed out.
         List<Future<Response>> responses = Stream.of(bodies)

@@ -10,6 +10,7 @@ import dev.eventreceipts.support.database.SqlWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -72,8 +73,8 @@ public class RejectionStore {
                     "excluded.seen", "excluded.last_seen_at", "excluded.offered_to", "excluded.unhandled");
 
     /**
-     * The most bytes of input in one {@link #UPSERT}. The driver copies them all into memory, so a webhook of 25 MB
-     * that ten consumers reject would need 250 MB.
+     * The size of inputs after which another {@link #UPSERT} begins. The driver copies all inputs of a statement into
+     * memory, so a webhook of 25 MB that ten consumers reject would need 250 MB.
      */
     private static final int MAX_BYTES_OF_UPSERT = 4 << 20;
 
@@ -124,14 +125,27 @@ public class RejectionStore {
         if (rejections.isEmpty()) {
             return;
         }
-        long bytes = rejections.stream()
-                .mapToLong(rejection -> rejection.delivery().size())
-                .sum();
-        if (database.dialect().writesGroupInOneStatement() && bytes <= MAX_BYTES_OF_UPSERT) {
-            upsert(writer, rejections, now);
+        if (database.dialect().writesGroupInOneStatement()) {
+            splitBySize(inLockOrder(rejections).toList()).forEach(part -> upsert(writer, part, now));
         } else {
             storeRowByRow(writer, rejections, now);
         }
+    }
+
+    /** Returns a single part, unless the inputs exceed {@link #MAX_BYTES_OF_UPSERT}. */
+    private static List<List<NewRejection>> splitBySize(List<NewRejection> rejections) {
+        List<List<NewRejection>> parts = new ArrayList<>();
+        int start = 0;
+        long bytes = 0;
+        for (int end = 1; end <= rejections.size(); end++) {
+            bytes += rejections.get(end - 1).delivery().size();
+            if (bytes >= MAX_BYTES_OF_UPSERT || end == rejections.size()) {
+                parts.add(rejections.subList(start, end));
+                start = end;
+                bytes = 0;
+            }
+        }
+        return parts;
     }
 
     /** If an input came several times, its first delivery is stored, with the consumers of its last one. */

@@ -127,6 +127,20 @@ class LedgerIntegrationTests {
         }
 
         @Test
+        @Tag("plan")
+        void largeInputIsNotCopiedForAllItsConsumersIntoOneStatement(@ReceiverBean DataSource dataSource) {
+            var delivery = new Delivery(null, List.of(), new byte[2_200_000]);
+            List<Verdict> verdicts = List.of(rejecting("a@1"), rejecting("b@1"), rejecting("c@1"));
+            var large = new Candidate.Valid(paid(id).event(), delivery, verdicts, Candidates.NO_CONTRACTS, null);
+
+            recorder(counting(dataSource), clock.instant()).recordDeliveries(List.of(large));
+
+            assertThat(statements).as("two queries and two inserts").hasValue(4);
+            assertThat(rejectionStore.findIdsOfEvents(List.of(large.contentId())))
+                    .hasSize(3);
+        }
+
+        @Test
         void idleWriterDoesNotKeepItsLastGroup() {
             var candidate = new AtomicReference<>(paid(id));
             var written = new WeakReference<>(candidate.get());
@@ -435,9 +449,9 @@ class LedgerIntegrationTests {
             assertThat(json.at("/input/headers/0/name").stringValue()).isEqualTo("Content-Type");
         }
 
-        /** Inputs of several megabytes are stored row by row on PostgreSQL too. */
+        /** On PostgreSQL, inputs of several megabytes get a statement each. */
         @ParameterizedTest
-        @ValueSource(ints = {2, 2_200_000})
+        @ValueSource(ints = {2, 4_200_000})
         void inputThatIsRepeatedInOneGroupIsCountedEachTimeAndKeepsItsLastConsumers(int bytes) {
             var delivery = new Delivery(null, List.of(), new byte[bytes]);
             var first = new Candidate.Valid(
