@@ -20,8 +20,9 @@ import org.springframework.util.FileSystemUtils;
 /**
  * From a signed webhook of 4 KB to its committed row: a listener beside a hand-written controller, db-scheduler and
  * pg-boss. They take turns, and the medians are printed. The listener runs with a transaction for each event, like
- * db-scheduler, and in batches, like pg-boss. Two more lines measure the standalone program at {@code POST /events}.
- * All rounds run twice: with a direct connection to the database, and then with a simulated network in between.
+ * db-scheduler, and in batches, like pg-boss. Further lines measure {@code POST /events} of the standalone program and
+ * of two hand-written receivers. All rounds run twice: with a direct connection to the database, and then with a
+ * simulated network in between.
  */
 final class Benchmark {
 
@@ -119,13 +120,14 @@ final class Benchmark {
 
     private void run() throws Exception {
         databases.jdbc("postgres").sql("create extension pg_stat_statements").update();
-        Path pgBoss = installPgBoss();
         for (String variant : List.of("batches", "grouped")) {
-            addPgBoss(pgBoss, variant);
+            addPgBoss(variant);
         }
         Path handwritten = Databases.build("handwritten");
         addJava(handwritten, "handwritten", "stripe", "/webhooks/stripe");
         addJava(handwritten, DB_SCHEDULER, "stripe,db-scheduler", "/webhooks/stripe");
+        addCloudEvents(handwritten, "jpa_events", "/events");
+        addCloudEvents(handwritten, "sql_events", "/sql-events");
         Path listener = Databases.build("listener");
         addLibrary(Path.of("target"), "");
         addJava(listener, "concurrent", "concurrent", LIBRARY_PATH); // A baseline may lack this profile.
@@ -166,13 +168,26 @@ final class Benchmark {
         for (String profile : List.of("listener", "batches", "keys")) {
             addJava(PackagedReceiver.jar(target.resolve("listener")), prefix + profile, profile, LIBRARY_PATH);
         }
-        String name = prefix + "events";
-        if (name.matches(ONLY)) {
-            Contender program = startJava(PackagedReceiver.jar(target), name, "default", "/events");
-            program.warmUp(() -> program.measureCloudEvents(EVENTS_FOR_WARM_UP, true));
-            senders.put(program, count -> program.measureCloudEvents(count, false));
-            lines.add(new Line(name + ", first", () -> program.measureCloudEvents(EVENTS, false), List::of));
-            lines.add(new Line(name + ", duplicates", () -> program.measureCloudEvents(EVENTS, true), List::of));
+        addCloudEvents(PackagedReceiver.jar(target), prefix + "events", "/events");
+    }
+
+    /** Adds a line for each {@link Mix}. */
+    private void addCloudEvents(Path jar, String name, String path) throws Exception {
+        if (!name.matches(ONLY)) {
+            return;
+        }
+        Contender receiver = startJava(jar, name, "default", path);
+        List<Webhook> recorded = Mix.ALL_NEW.createRequests(path, EVENTS, List.of());
+        receiver.measureCloudEvents(recorded);
+        receiver.warmUp(() -> receiver.measureCloudEvents(Mix.ALL.stream()
+                .flatMap(mix -> mix.createRequests(path, EVENTS_FOR_WARM_UP, recorded).stream())
+                .toList()));
+        senders.put(receiver, count -> receiver.measureCloudEvents(Mix.ALL_NEW.createRequests(path, count, recorded)));
+        for (Mix mix : Mix.ALL) {
+            lines.add(new Line(
+                    name + ", " + mix.name(),
+                    () -> receiver.measureCloudEvents(mix.createRequests(path, EVENTS, recorded)),
+                    List::of));
         }
     }
 
@@ -220,14 +235,14 @@ final class Benchmark {
     }
 
     /** The script explains the variants. */
-    private void addPgBoss(Path script, String variant) throws Exception {
+    private void addPgBoss(String variant) throws Exception {
         String database = "pgboss_" + variant;
         if (!database.matches(ONLY)) {
             return;
         }
         createDatabase(database);
         int port = PackagedReceiver.freePort();
-        ProcessBuilder node = new ProcessBuilder("node", script.toString(), variant).inheritIO();
+        ProcessBuilder node = new ProcessBuilder("node", installPgBoss().toString(), variant).inheritIO();
         node.environment().put("PORT", Integer.toString(port));
         node.environment().put("WEBHOOK_SECRET", Webhook.SECRET);
         node.environment().put("DATABASE_URL", "postgresql://postgres@127.0.0.1:" + databases.port() + "/" + database);

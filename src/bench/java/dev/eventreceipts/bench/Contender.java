@@ -80,21 +80,17 @@ record Contender(Databases databases, String database, ProcessHandle process, in
         long lastRow = lastRow();
         return measure(
                 Webhook.create(path, count, customers),
-                200,
                 ids -> Collections.max(awaitRows(Map.of(this, lastRow), ids).values()));
     }
 
     /** Like {@link #measureBurst}, for CloudEvents that are only recorded. Their responses follow their commits. */
-    double[] measureCloudEvents(int count, boolean areDuplicates) throws Exception {
-        List<Webhook> events = Webhook.createCloudEvents(count);
-        double[] first = measure(events, 201, ids -> Instant.now());
-        return areDuplicates ? measure(events, 200, ids -> Instant.now()) : first;
+    double[] measureCloudEvents(List<Webhook> events) throws Exception {
+        return measure(events, ids -> Instant.now());
     }
 
-    private double[] measure(List<Webhook> requests, int status, Function<Set<String>, Instant> awaitLastCommit)
-            throws Exception {
+    private double[] measure(List<Webhook> requests, Function<Set<String>, Instant> awaitLastCommit) throws Exception {
         double[] before = readCounters();
-        Map<String, Instant> sentAt = Provider.send(port, requests, 32, Duration.ZERO, status);
+        Map<String, Instant> sentAt = Provider.send(port, requests, 32, Duration.ZERO);
         Instant answered = Instant.now();
         Instant committed = awaitLastCommit.apply(sentAt.keySet());
         double[] after = readCounters();
@@ -117,7 +113,7 @@ record Contender(Databases databases, String database, ProcessHandle process, in
     List<Double> measureLatencies(int count, int customers) throws Exception {
         List<Webhook> webhooks = Webhook.create(path, count, customers);
         long lastRow = lastRow();
-        Map<String, Instant> sentAt = Provider.send(port, webhooks, 8, Duration.ofMillis(20), 200);
+        Map<String, Instant> sentAt = Provider.send(port, webhooks, 8, Duration.ofMillis(20));
         Map<String, Instant> committedAt = awaitRows(Map.of(this, lastRow), sentAt.keySet());
         return committedAt.entrySet().stream()
                 .map(row -> 1000 * secondsBetween(sentAt.get(row.getKey()), row.getValue()))

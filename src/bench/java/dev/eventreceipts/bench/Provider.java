@@ -29,12 +29,12 @@ final class Provider {
     private Provider() {}
 
     /**
-     * Sends each webhook once, and fails unless it is answered with this status.
+     * Sends each webhook once, and fails unless it is answered with its status.
      *
      * @param interval the least time between two webhooks
      * @return when each was sent, by the id of its event
      */
-    static Map<String, Instant> send(int port, List<Webhook> webhooks, int connections, Duration interval, int status)
+    static Map<String, Instant> send(int port, List<Webhook> webhooks, int connections, Duration interval)
             throws InterruptedException, ExecutionException {
         Map<String, Instant> sentAt = new ConcurrentHashMap<>();
         AtomicInteger next = new AtomicInteger();
@@ -47,7 +47,8 @@ final class Provider {
                     sentAt.put(webhooks.get(i).eventId(), Instant.now());
                     socket.getOutputStream().write(webhooks.get(i).request());
                     String response = readResponse(socket);
-                    Assert.state(response.startsWith("http/1.1 " + status), response);
+                    Assert.state(
+                            response.startsWith("http/1.1 " + webhooks.get(i).status()), response);
                 }
             }
             return null;

@@ -12,7 +12,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -20,9 +19,10 @@ import javax.crypto.spec.SecretKeySpec;
  * An invented webhook of 4 KB in the form of Stripe's {@code invoice.paid}.
  *
  * @param request the whole HTTP request; its signature is valid for five minutes
+ * @param status the status with which it must be answered
  */
 @SuppressWarnings("ArrayRecordComponent")
-record Webhook(String eventId, byte[] request) {
+record Webhook(String eventId, byte[] request, int status) {
 
     static final String SECRET = "whsec_Zq81kTn4vXc7LmB2pRw9HdY5sJe3GfA6";
 
@@ -50,15 +50,15 @@ record Webhook(String eventId, byte[] request) {
                     .replace("$customer", "cus_" + ThreadLocalRandom.current().nextInt(customers));
             String signature = HexFormat.of().formatHex(mac.doFinal((now + "." + body).getBytes(UTF_8)));
             String request = REQUEST.formatted(path, now, signature, body.length(), body);
-            webhooks.add(new Webhook(id, request.getBytes(UTF_8)));
+            webhooks.add(new Webhook(id, request.getBytes(UTF_8), 200));
         }
         return webhooks;
     }
 
-    /** New CloudEvents like the README's first one, in binary mode. */
-    static List<Webhook> createCloudEvents(int count) {
+    /** A CloudEvent like the README's first one, in binary mode. */
+    static Webhook createCloudEvent(String path, String id, int schemaVersion, int status) {
         String request = """
-                POST /events HTTP/1.1\r
+                POST %2$s HTTP/1.1\r
                 Host: localhost\r
                 Content-Type: application/json\r
                 ce-specversion: 1.0\r
@@ -68,10 +68,7 @@ record Webhook(String eventId, byte[] request) {
                 ce-subject: order-%1$.8s\r
                 Content-Length: 62\r
                 \r
-                {"schemaVersion":1,"orderId":"order-%1$.8s","status":"paid"}""";
-        return Stream.generate(() -> UUID.randomUUID().toString())
-                .limit(count)
-                .map(id -> new Webhook(id, request.formatted(id).getBytes(UTF_8)))
-                .toList();
+                {"schemaVersion":%3$s,"orderId":"order-%1$.8s","status":"paid"}""";
+        return new Webhook(id, request.formatted(id, path, schemaVersion).getBytes(UTF_8), status);
     }
 }
