@@ -93,8 +93,8 @@ class ClientTest {
     private PageReceipt findReceipts(String subject, String cursor) throws ApiException {
         return new ReceiptsApi(client)
                 .listReceipts(
-                        null, null, null, null, null, null, null, subject, null, null, null, null, null, null, null, 2,
-                        cursor);
+                        null, null, null, null, null, null, null, subject, null, null, null, null, null, null, null,
+                        null, 2, cursor);
     }
 
     private static CloudEvent event(String id, int schemaVersion) {
