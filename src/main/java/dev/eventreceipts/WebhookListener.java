@@ -18,7 +18,7 @@ import java.lang.annotation.Target;
  * }
  * }</pre>
  *
- * <p><b>Your application's Jackson reads the event, without coercion. If it cannot, the event is rejected and
+ * <p><b>Your application's Jackson 3 reads the event, without coercion. If it cannot, the event is rejected and
  * stored.</b> The parameter may be a record, a JavaBean or any other class that Jackson can read. A record's components
  * are required unless they are {@code Optional} or have JSpecify's {@code @Nullable}. A JavaBean's properties are
  * optional unless they have a constraint such as {@code @NotNull}. A rejected event is replayed after a corrected

@@ -3,6 +3,7 @@ package dev.eventreceipts.autoconfigure;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
@@ -14,6 +15,7 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.ClassUtils;
 import org.springframework.web.context.WebApplicationContext;
 
 /**
@@ -45,6 +47,7 @@ final class StartCheck implements BeanFactoryPostProcessor {
         }
         checkVersion(BootVersion.current());
         if (beans.containsBeanDefinition(EventReceiptsAutoConfiguration.class.getName())) {
+            requireJackson3(beans.getBeanClassLoader());
             return;
         }
         String[] dataSources = beans.getBeanNamesForType(DataSource.class, true, false);
@@ -77,6 +80,19 @@ final class StartCheck implements BeanFactoryPostProcessor {
                     reason);
         } else {
             log.info(reason);
+        }
+    }
+
+    /**
+     * An application that was upgraded from Spring Boot 3 may have replaced this starter with the one for Jackson 2.
+     */
+    private static void requireJackson3(@Nullable ClassLoader classLoader) {
+        if (!ClassUtils.isPresent(
+                "org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration", classLoader)) {
+            throw new InvalidSetupException(
+                    "Event Receipts needs Jackson 3, but the application does not have its starter.",
+                    "Add the dependency org.springframework.boot:spring-boot-starter-jackson. If your controllers must"
+                            + " stay on Jackson 2, also set spring.http.converters.preferred-json-mapper to jackson2.");
         }
     }
 

@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.Assert;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Turns a listener's annotation and record into a contract. */
 final class ListenerContractFactory {
@@ -139,9 +138,7 @@ final class ListenerContractFactory {
         if (producers.isEmpty()) {
             return readsOnlyNotifications(annotation) ? PayloadStyle.PLAIN.orCamelCase() : PayloadStyle.PLAIN;
         }
-        boolean hasNamingStrategy = host.find(JsonMapper.class)
-                .map(mapper -> mapper.deserializationConfig().getPropertyNamingStrategy())
-                .isPresent();
+        boolean hasNamingStrategy = PayloadMapper.hasNamingStrategy(host);
         Set<PayloadStyle> styles = producers.stream()
                 .map(producer -> producer instanceof Provider provider
                         ? provider.definition().payload()

@@ -24,6 +24,7 @@ import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.annotation.AnnotatedBeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.MethodIntrospector.MetadataLookup;
@@ -76,6 +77,22 @@ class ListenerRegistry implements ContractSource, Handler.Source {
             throw new InvalidSetupException(
                     failures.stream().map(InvalidSetupException::problem).collect(Collectors.joining("\n")),
                     failures.stream().map(InvalidSetupException::fix).distinct().collect(Collectors.joining("\n")));
+        }
+        if (!byId.isEmpty()) {
+            warnIfOnlyJackson2HasANamingStrategy(host);
+        }
+    }
+
+    private static void warnIfOnlyJackson2HasANamingStrategy(Host host) {
+        String key = "spring.jackson2.property-naming-strategy";
+        boolean isSet = Binder.get(host.context().getEnvironment())
+                .bind(key, String.class)
+                .isBound();
+        if (isSet && !PayloadMapper.hasNamingStrategy(host)) {
+            log.warn(
+                    "{} is set, but listeners read events with Jackson 3, which has no naming strategy. A field such as"
+                            + " coupon_code may not reach couponCode. Set spring.jackson.property-naming-strategy too.",
+                    key);
         }
     }
 

@@ -98,6 +98,13 @@ final class PayloadMapper {
                 .build();
     }
 
+    /** Whether the application's own mapper has a naming strategy. */
+    static boolean hasNamingStrategy(Host host) {
+        return host.find(JsonMapper.class)
+                .map(mapper -> mapper.deserializationConfig().getPropertyNamingStrategy())
+                .isPresent();
+    }
+
     /** Whether a deserializer is part of Jackson, so that it is known what it reads. */
     static boolean isBuiltIn(ValueDeserializer<?> deserializer) {
         return deserializer.getClass().getName().startsWith("tools.jackson.databind.");

@@ -49,6 +49,7 @@ import tools.jackson.databind.deser.bean.BuilderBasedDeserializer;
 import tools.jackson.databind.deser.jdk.EnumDeserializer;
 import tools.jackson.databind.introspect.AnnotatedConstructor;
 import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.AnnotatedMethod;
 import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.type.LogicalType;
@@ -67,6 +68,7 @@ final class ShapeFactory {
 
     private final DeserializationContext context;
     private final boolean hasKotlinModule;
+    private final Jackson2Check jackson2Check;
 
     /** The shapes of the types visited so far. They end the recursion if a class contains itself. */
     private final Map<Visit, Shape> visited = new HashMap<>();
@@ -78,7 +80,13 @@ final class ShapeFactory {
         /** Its {@link Shape} selects the parts that Jackson gets. */
         SELECTED,
         /** Jackson gets it unchanged, because it is passed as a whole, or is inside a value that is. */
-        WHOLE
+        WHOLE,
+        /** A deserializer or converter of the application gets it unchanged, and may not call Jackson for it. */
+        CUSTOM;
+
+        Reading unselected() {
+            return this == SELECTED ? WHOLE : this;
+        }
     }
 
     private record Visit(JavaType type, Reading reading) {}
@@ -89,6 +97,7 @@ final class ShapeFactory {
         }
         this.hasKotlinModule = context.getAnnotationIntrospector().allIntrospectors().stream()
                 .anyMatch(each -> each.getClass().getName().startsWith("tools.jackson.module.kotlin."));
+        this.jackson2Check = new Jackson2Check(context);
     }
 
     /** @throws IllegalArgumentException if the type cannot be read; the message explains the fix */
@@ -98,6 +107,9 @@ final class ShapeFactory {
         } catch (JacksonException e) {
             throw new IllegalArgumentException(
                     "Jackson cannot read %s: %s".formatted(type.toCanonical(), e.getOriginalMessage()), e);
+        } finally {
+            // This replaces any other failure, because an ignored deserializer is its likely cause.
+            jackson2Check.requireNoProblems();
         }
     }
 
@@ -126,13 +138,16 @@ final class ShapeFactory {
 
     private Shape inspect(JavaType type, Reading enclosing) {
         ValueDeserializer<?> deserializer = unwrap(context.findContextualValueDeserializer(type, null));
+        if (enclosing != Reading.CUSTOM) {
+            jackson2Check.checkType(type);
+        }
         boolean isPolymorphic = isPolymorphic(type);
         if (isPolymorphic) {
-            inspectSubtypes(type);
+            inspectSubtypes(type, enclosing.unselected());
         }
-        Reading reading = isPolymorphic ? Reading.WHOLE : enclosing;
+        Reading reading = isPolymorphic ? enclosing.unselected() : enclosing;
         Assert.isTrue(
-                reading == Reading.WHOLE || canCreate(deserializer),
+                reading != Reading.SELECTED || canCreate(deserializer),
                 () ->
                         "Jackson cannot create a %s. Give it a constructor without parameters, a @JsonCreator or @JsonTypeInfo. If it has @JsonDeserialize or Lombok's @Jacksonized, use the annotation of Jackson 3"
                                 .formatted(type.toCanonical()));
@@ -141,7 +156,7 @@ final class ShapeFactory {
         }
         boolean isCustom = isPolymorphic || isCustomized(type, deserializer);
         if (type.getContentType() != null) {
-            return isCustom ? forWholeContainer(type) : forContainer(type, reading);
+            return isCustom ? forWholeContainer(type, reading) : forContainer(type, reading);
         }
         if (isCustom) {
             // Reject @At here. The application's deserializer may delegate to Jackson, but it gets the value unchanged,
@@ -162,11 +177,11 @@ final class ShapeFactory {
         return context.introspectBeanDescription(type).findJsonValueAccessor() != null;
     }
 
-    private void inspectSubtypes(JavaType type) {
+    private void inspectSubtypes(JavaType type, Reading reading) {
         DeserializationConfig config = context.getConfig();
         config.getSubtypeResolver()
                 .collectAndResolveSubtypesByTypeId(config, context.introspectClassAnnotations(type))
-                .forEach(subtype -> forType(context.constructType(subtype.getType()), Reading.WHOLE));
+                .forEach(subtype -> forType(context.constructType(subtype.getType()), reading));
     }
 
     private static boolean canCreate(ValueDeserializer<?> deserializer) {
@@ -195,7 +210,7 @@ final class ShapeFactory {
     private Shape forContainer(JavaType type, Reading reading) {
         boolean isList = type.isCollectionLikeType() || type.isArrayType();
         if (isList && acceptsOtherValuesThanArrays(type)) {
-            return forWholeContainer(type);
+            return forWholeContainer(type, reading);
         }
         Shape content = forType(type.getContentType(), reading);
         if (type.isReferenceType()) {
@@ -205,8 +220,8 @@ final class ShapeFactory {
     }
 
     /** Returns the shape of a container that Jackson gets unchanged. The type of its content is still validated. */
-    private Shape forWholeContainer(JavaType type) {
-        forType(type.getContentType(), Reading.WHOLE);
+    private Shape forWholeContainer(JavaType type, Reading reading) {
+        forType(type.getContentType(), reading.unselected());
         return Shape.WHOLE;
     }
 
@@ -233,8 +248,11 @@ final class ShapeFactory {
                 () -> "%s is a Kotlin class. Add the dependency tools.jackson.module:jackson-module-kotlin"
                         .formatted(type.toCanonical()));
         BeanDescription description = describe(type, bean);
+        if (enclosing != Reading.CUSTOM) {
+            jackson2Check.checkNaming(description.getClassInfo());
+        }
         boolean isSelected = enclosing == Reading.SELECTED && canSelectProperties(bean, description);
-        Reading reading = isSelected ? Reading.SELECTED : Reading.WHOLE;
+        Reading reading = isSelected ? Reading.SELECTED : enclosing.unselected();
         List<Property> properties = new ArrayList<>();
         Field.Type jsonType = readsScalars(bean.getValueInstantiator()) ? Field.Type.ANY : Field.Type.OBJECT;
         Shape shape = isSelected ? new Shape(jsonType, properties, null) : Shape.WHOLE;
@@ -245,9 +263,10 @@ final class ShapeFactory {
             javaNames.put(definition.getName(), definition.getInternalName());
             if (definition.getPrimaryMember() != null
                     && definition.getPrimaryMember().hasAnnotation(JsonUnwrapped.class)) {
-                forType(definition.getPrimaryType(), Reading.WHOLE);
+                forType(definition.getPrimaryType(), reading.unselected());
             }
         }
+        inspectOtherMembers(type, bean.getValueInstantiator(), description, reading);
         bean.properties().forEachRemaining(property -> {
             if (!property.isIgnorable()) {
                 String javaName = javaNames.getOrDefault(property.getName(), property.getName());
@@ -255,6 +274,23 @@ final class ShapeFactory {
             }
         });
         return shape;
+    }
+
+    /** Inspects the members that get values without being properties: a delegating creator, and an any-setter. */
+    private void inspectOtherMembers(
+            JavaType owner, ValueInstantiator creator, BeanDescription description, Reading reading) {
+        String ownerName = owner.getRawClass().getSimpleName();
+        Stream.of(creator.getDelegateCreator(), creator.getArrayDelegateCreator())
+                .filter(delegating -> delegating != null && delegating.getParameterCount() == 1)
+                .map(delegating -> delegating.getParameter(0))
+                .forEach(parameter ->
+                        forWholeMember(parameter, parameter.getType(), "the creator of " + ownerName, reading));
+        AnnotatedMember anySetter = description.findAnySetterAccessor();
+        if (anySetter != null) {
+            JavaType type =
+                    anySetter instanceof AnnotatedMethod method ? method.getParameterType(1) : anySetter.getType();
+            forWholeMember(anySetter, type, ownerName + "." + anySetter.getName(), reading);
+        }
     }
 
     private BeanDescription describe(JavaType type, BeanDeserializerBase bean) {
@@ -346,8 +382,8 @@ final class ShapeFactory {
         boolean rejectsNull = property.getMetadata().getValueNulls() == Nulls.FAIL
                 || KotlinDetector.isKotlinType(owner.getRawClass());
         boolean isRequired = property instanceof CreatorProperty && property.isRequired() && rejectsNull;
-        return new Property(
-                name, property.getName(), pointers.toList(), at != null, isRequired, forProperty(property, reading));
+        Shape shape = forProperty(property, owner.getRawClass().getSimpleName() + "." + name, reading);
+        return new Property(name, property.getName(), pointers.toList(), at != null, isRequired, shape);
     }
 
     private static @Nullable At atAnnotationOf(JavaType owner, SettableBeanProperty property, String name) {
@@ -358,18 +394,39 @@ final class ShapeFactory {
         return property.getAnnotation(At.class);
     }
 
-    private Shape forProperty(SettableBeanProperty property, Reading reading) {
-        boolean hasCustomization =
-                CUSTOMIZATIONS.stream().anyMatch(annotation -> property.getAnnotation(annotation) != null);
-        if (!hasCustomization && !hasOwnDeserializer(property)) {
+    private Shape forProperty(SettableBeanProperty property, String place, Reading reading) {
+        AnnotatedMember member = property.getMember();
+        if (member == null) { // the id that @JsonIdentityInfo generates
             return forType(property.getType(), reading);
         }
+        boolean hasCustomization =
+                CUSTOMIZATIONS.stream().anyMatch(annotation -> property.getAnnotation(annotation) != null);
+        if (hasCustomization || hasOwnDeserializer(property)) {
+            return forWholeMember(member, property.getType(), place, reading);
+        }
+        checkJackson2(member, property.getType(), place, reading);
+        return forType(property.getType(), reading);
+    }
+
+    /**
+     * Returns the shape of a member whose value Jackson gets unchanged. Its type is still validated.
+     *
+     * @param place names the member in messages, such as {@code Order.amount}
+     */
+    private Shape forWholeMember(AnnotatedMember member, JavaType type, String place, Reading reading) {
         try {
-            forType(property.getType(), Reading.WHOLE);
+            checkJackson2(member, type, place, reading);
+            forType(type, Jackson2Check.delegatesToApplication(member) ? Reading.CUSTOM : reading.unselected());
         } catch (JacksonException e) {
-            // The property has its own deserializer, so Jackson need not be able to read the type.
+            // The member has its own deserializer, so Jackson need not be able to read the type.
         }
         return Shape.WHOLE;
+    }
+
+    private void checkJackson2(AnnotatedMember member, JavaType type, String place, Reading reading) {
+        if (reading != Reading.CUSTOM) {
+            jackson2Check.checkDeserialize(member, type, place);
+        }
     }
 
     private static boolean hasOwnDeserializer(SettableBeanProperty property) {
@@ -399,7 +456,7 @@ final class ShapeFactory {
      * Removes this library's wrapper from a deserializer. The application's wrappers are kept, because they may read
      * any part of the value.
      */
-    private static ValueDeserializer<?> unwrap(ValueDeserializer<?> deserializer) {
+    static ValueDeserializer<?> unwrap(ValueDeserializer<?> deserializer) {
         boolean isOwn = deserializer instanceof ExactValues.Exact || deserializer instanceof Validation.Validating;
         return isOwn ? deserializer.getDelegatee() : deserializer;
     }

@@ -1,0 +1,162 @@
+package dev.eventreceipts.outbound.listener;
+
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.util.Assert;
+import org.springframework.util.ReflectionUtils;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.PropertyNamingStrategies;
+import tools.jackson.databind.PropertyNamingStrategy;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonNaming;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.AnnotatedClass;
+
+/**
+ * Collects the annotations of Jackson 2 that would give a listener wrong values, because Jackson 3 ignores them. For
+ * example, a controller on Jackson 2 converts {@code 1999} cents to {@code 19.99}, and the listener would get
+ * {@code 1999}. The annotations are recognized by name, because Jackson 2 is usually not on the class path.
+ */
+final class Jackson2Check {
+
+    private static final String OLD_DESERIALIZE = "com.fasterxml.jackson.databind.annotation.JsonDeserialize";
+    private static final String OLD_NAMING = "com.fasterxml.jackson.databind.annotation.JsonNaming";
+
+    /** A Java name that each of Jackson's naming strategies spells differently. */
+    private static final String SAMPLE_NAME = "couponCode";
+
+    private final DeserializationContext context;
+    private final Set<String> problems = new LinkedHashSet<>();
+
+    Jackson2Check(DeserializationContext context) {
+        this.context = context;
+    }
+
+    /** Checks the {@code @JsonDeserialize} on a class, and on the class of a map's keys. */
+    void checkType(JavaType type) {
+        checkDeserialize(context.introspectClassAnnotations(type), type, nameOf(type));
+        JavaType key = type.getKeyType();
+        if (key != null) {
+            find(context.introspectClassAnnotations(key), OLD_DESERIALIZE)
+                    .filter(old -> namesOwnClass(old, "keyUsing") && !hasOwnKeyDeserializer(key))
+                    .ifPresent(old -> reportDeserialize(nameOf(key)));
+        }
+    }
+
+    /**
+     * Checks the {@code @JsonDeserialize} on a class or a member. The annotations of mix-ins count as its own.
+     *
+     * @param place names it in the message, such as {@code Order.amount}
+     */
+    void checkDeserialize(Annotated annotated, JavaType type, String place) {
+        if (!annotated.hasAnnotation(JsonDeserialize.class)) {
+            find(annotated, OLD_DESERIALIZE)
+                    .filter(old -> lacksReplacement(old, type))
+                    .ifPresent(old -> reportDeserialize(place));
+        }
+    }
+
+    /** Checks the {@code @JsonNaming} on a class whose properties Jackson finds by their names. */
+    void checkNaming(AnnotatedClass type) {
+        if (!type.hasAnnotation(JsonNaming.class)) {
+            find(type, OLD_NAMING)
+                    .filter(old -> !hasEquivalentStrategy(classIn(old, "value")))
+                    .ifPresent(old -> report(JsonNaming.class, nameOf(type.getType()), "the same naming strategy"));
+        }
+    }
+
+    /** @throws IllegalArgumentException with all annotations that were found; the message explains the fix */
+    void requireNoProblems() {
+        Assert.isTrue(problems.isEmpty(), () -> String.join(". ", problems));
+    }
+
+    /** Whether Jackson 3's annotation hands the value, or each of its items, to a class of the application. */
+    static boolean delegatesToApplication(Annotated annotated) {
+        JsonDeserialize annotation = annotated.getAnnotation(JsonDeserialize.class);
+        return annotation != null
+                && namesOwnClass(annotation, "using", "converter", "contentUsing", "contentConverter");
+    }
+
+    private boolean lacksReplacement(Annotation old, JavaType type) {
+        boolean lacksValue = namesOwnClass(old, "using", "converter") && !hasOwnDeserializer(type);
+        boolean lacksItems =
+                namesOwnClass(old, "contentUsing", "contentConverter") && !hasOwnDeserializer(type.getContentType());
+        boolean lacksKeys =
+                namesOwnClass(old, "keyUsing") && type.isMapLikeType() && !hasOwnKeyDeserializer(type.getKeyType());
+        return lacksValue || lacksItems || lacksKeys;
+    }
+
+    private boolean hasOwnDeserializer(@Nullable JavaType type) {
+        if (type == null) {
+            return false;
+        }
+        return delegatesToApplication(context.introspectClassAnnotations(type))
+                || isOwn(ShapeFactory.unwrap(context.findContextualValueDeserializer(type, null))
+                        .getClass());
+    }
+
+    private boolean hasOwnKeyDeserializer(JavaType key) {
+        return isOwn(context.findKeyDeserializer(key, null).getClass());
+    }
+
+    /**
+     * Whether the strategy of the application or the provider spells names as that of Jackson 2 does. A strategy that
+     * does more than translate names cannot be compared, so any strategy that changes names replaces it.
+     */
+    private boolean hasEquivalentStrategy(Class<?> old) {
+        PropertyNamingStrategy applied = Objects.requireNonNullElse(
+                context.getConfig().getPropertyNamingStrategy(), PropertyNamingStrategies.LOWER_CAMEL_CASE);
+        if (!(applied instanceof PropertyNamingStrategies.NamingBase)) {
+            return true;
+        }
+        String name = applied.nameForField(null, null, SAMPLE_NAME);
+        Method translate = ReflectionUtils.findMethod(old, "translate", String.class);
+        if (translate == null) {
+            return !name.equals(SAMPLE_NAME);
+        }
+        ReflectionUtils.makeAccessible(translate);
+        return name.equals(ReflectionUtils.invokeMethod(translate, BeanUtils.instantiateClass(old), SAMPLE_NAME));
+    }
+
+    private void reportDeserialize(String place) {
+        report(JsonDeserialize.class, place, "a deserializer or converter that is written for Jackson 3");
+    }
+
+    private void report(Class<? extends Annotation> replacement, String place, String argument) {
+        problems.add("@%s on %s belongs to Jackson 2, and listeners ignore it. Add @%s beside it, with %s"
+                .formatted(replacement.getSimpleName(), place, replacement.getName(), argument));
+    }
+
+    private static Optional<Annotation> find(Annotated annotated, String className) {
+        return annotated
+                .annotations()
+                .filter(annotation -> annotation.annotationType().getName().equals(className))
+                .findFirst();
+    }
+
+    private static boolean namesOwnClass(Annotation annotation, String... attributes) {
+        return Stream.of(attributes).anyMatch(attribute -> isOwn(classIn(annotation, attribute)));
+    }
+
+    private static Class<?> classIn(Annotation annotation, String attribute) {
+        return (Class<?>) Objects.requireNonNull(AnnotationUtils.getValue(annotation, attribute));
+    }
+
+    /** Whether a class is the application's, and not part of either version of Jackson or of their modules. */
+    private static boolean isOwn(Class<?> type) {
+        return !type.getName().startsWith("com.fasterxml.") && !type.getName().startsWith("tools.jackson.");
+    }
+
+    private static String nameOf(JavaType type) {
+        return type.getRawClass().getSimpleName();
+    }
+}
