@@ -11,6 +11,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.hibernate.boot.model.naming.PhysicalNamingStrategySnakeCaseImpl;
+import org.hibernate.cfg.Environment;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -81,8 +82,11 @@ class ReceiverConfiguration {
             DataSource dataSource, ThreadPoolTaskScheduler taskScheduler) {
         var factory = new LocalContainerEntityManagerFactoryBean();
         factory.setDataSource(dataSource);
-        factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+        var hibernate = new HibernateJpaVendorAdapter();
+        factory.setJpaVendorAdapter(hibernate);
         factory.setPackagesToScan("dev.eventreceipts");
+        ignoreFilesOfApplication(factory);
+        factory.setJpaPropertyMap(hibernate.getJpaPropertyMap()); // restores those that were just removed
         factory.setBootstrapExecutor(taskScheduler);
         factory.setJpaPropertyMap(Map.of(
                 "hibernate.connection.provider_class",
@@ -98,6 +102,22 @@ class ReceiverConfiguration {
                 "jakarta.persistence.validation.mode",
                 "none"));
         return factory;
+    }
+
+    /**
+     * Keeps the application's {@code persistence.xml}, {@code orm.xml} and {@code hibernate.properties} out of the
+     * receiver's persistence unit. They describe other entities, and may name another schema.
+     */
+    private static void ignoreFilesOfApplication(LocalContainerEntityManagerFactoryBean factory) {
+        factory.setPersistenceUnitName("event-receipts"); // A persistence.xml would replace the unit "default".
+        factory.setMappingResources();
+        // Hibernate's scanner would find the mapping files again in the root of the class path.
+        factory.setPersistenceUnitPostProcessors(unit -> unit.setPersistenceUnitRootUrl(null));
+        // Hibernate applies its file and the system properties to every unit, and removes a setting whose value is
+        // null.
+        Environment.getProperties()
+                .stringPropertyNames()
+                .forEach(name -> factory.getJpaPropertyMap().put(name, null));
     }
 
     /** Unlike Spring Boot's template, this one repeats a statement after a serialization failure. */
