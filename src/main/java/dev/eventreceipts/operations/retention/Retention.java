@@ -96,7 +96,7 @@ class Retention {
                             removeReleasedData(),
                             removeReceipts(cutoff(now, limits.receipts())),
                             ledgerRetention.removeTombstones(cutoff(now, limits.receipts()), BATCH_SIZE),
-                            rejectionRetention.removeClosed(dataCutoff, BATCH_SIZE),
+                            rejectionRetention.removeClosed(cutoff(now, limits.maxAgeOfClosedRejections()), BATCH_SIZE),
                             rejectionRetention.removeUnhandled(now.minus(limits.maxAgeOfUnhandled()), BATCH_SIZE),
                             jobRetention.removeEnded(auditCutoff, BATCH_SIZE),
                             auditRetention.removeEntries(auditCutoff, BATCH_SIZE))

@@ -13,8 +13,8 @@ import org.springframework.boot.convert.DurationUnit;
  *
  * @param data how long an event's data, projections, subject and extensions are stored after it was received, and a
  *     rejection after it was closed, such as {@code 30d}. The default is forever
- * @param receipts how long a receipt is stored after the last delivery of its event. A later delivery counts as new.
- *     The default is forever
+ * @param receipts how long a receipt is stored after the last delivery of its event. A later delivery counts as new. A
+ *     closed rejection is stored no longer than this either. The default is forever
  * @param audit how long an entry of the audit log is stored, and a replay or an erasure after it has ended. The default
  *     is forever
  * @param unhandled how long a provider's event of an unhandled type is stored after it was received. If the period for
@@ -34,7 +34,20 @@ public record RetentionLimits(
         }
     }
 
+    /** The shorter of the periods for data and for receipts; null if neither is set. */
+    @Nullable
+    Duration maxAgeOfClosedRejections() {
+        if (data == null || receipts == null) {
+            return data == null ? receipts : data;
+        }
+        return shorter(data, receipts);
+    }
+
     Duration maxAgeOfUnhandled() {
-        return data != null && data.compareTo(unhandled) < 0 ? data : unhandled;
+        return data == null ? unhandled : shorter(data, unhandled);
+    }
+
+    private static Duration shorter(Duration first, Duration second) {
+        return first.compareTo(second) < 0 ? first : second;
     }
 }

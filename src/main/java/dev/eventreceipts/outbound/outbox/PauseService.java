@@ -100,12 +100,14 @@ public class PauseService implements SmartInitializingSingleton {
         String insert = "insert into event_receipts_pause (consumer) values (?)";
         String update =
                 "update event_receipts_pause set paused = ?, retry_due = ?, operator = ?, reason = ?, changed_at = current_timestamp where consumer = ? and paused <> ?";
+        // The reason of a resume is stored only in the audit log, where erasures and retention reach it.
+        String pauseReason = isPaused ? reason : null;
         database.runInWriteTransaction(() -> {
             if (isPaused) {
                 database.shared()
                         .insertMissing(insert, "consumer", List.<@Nullable Object[]>of(new Object[] {consumer}));
             }
-            if (jdbc.update(update, isPaused, !isPaused, operator, reason, consumer, isPaused) > 0) {
+            if (jdbc.update(update, isPaused, !isPaused, operator, pauseReason, consumer, isPaused) > 0) {
                 audit.add(
                         operator,
                         isPaused ? "pause" : "resume",

@@ -221,6 +221,18 @@ class ErasureIntegrationTests {
         }
 
         @Test
+        void reasonOfAResumeIsOnlyInTheAuditLog() {
+            String name = newName();
+            receiver.postJson("/consumers/billing/pause", "{}");
+            receiver.postJson("/consumers/billing/resume", "{\"reason\":\"asked by " + name + "\"}");
+            assertThat(receiver.get("/audit?target=/consumers/billing").text()).contains("asked by " + name);
+
+            erase("\"text\":\"%s\"".formatted(name), "a test");
+
+            assertIsGone(name);
+        }
+
+        @Test
         void retryReachesNoFurtherConsumer() {
             String name = newName();
             String id = ReceiverClient.newId();
