@@ -127,7 +127,7 @@ class ApplicationStartIntegrationTests {
                 .properties("spring.config.name=none", "server.port=0", "logging.level.root=warn")
                 .properties("logging.level.dev.eventreceipts=info");
 
-        assertThatThrownBy(application::run).hasMessageContainingAll("orders, reports", "@Primary");
+        assertThatThrownBy(application::run).hasMessageContainingAll("orders, reports", "@Primary", "@Qualifier");
     }
 
     @ParameterizedTest

@@ -57,7 +57,8 @@ final class StartCheck implements BeanFactoryPostProcessor {
             throw new InvalidSetupException(
                     "Event Receipts cannot choose between the application's DataSource beans: %s."
                             .formatted(String.join(", ", dataSources)),
-                    "Add @Primary to the one that your listeners write to. The receiver creates its tables there.");
+                    "Add @Primary to the one that your listeners write to. The receiver creates its tables there."
+                            + " Beans that need another DataSource must then name it with @Qualifier.");
         } else if (hasSettings(environment) && !Host.isTest(environment)) { // A test may leave its database out.
             throw new InvalidSetupException(
                     "The application has settings below event-receipts, but no DataSource.",

@@ -101,7 +101,8 @@ final class HandlerTransactionFactory {
         return new InvalidSetupException(
                 "Listeners and handlers need a transaction of the database. The application has the transaction managers %s, but %s."
                         .formatted(List.of(application.getBeanNamesForType(PlatformTransactionManager.class)), problem),
-                "Declare the database's manager as a @Primary bean named transactionManager: a JpaTransactionManager if you use JPA, and otherwise a JdbcTransactionManager.");
+                "Declare the database's manager as a @Primary bean named transactionManager: a JpaTransactionManager if you use JPA, and otherwise a JdbcTransactionManager."
+                        + " @Transactional methods that need another manager must then name it, as in @Transactional(\"kafkaTransactionManager\").");
     }
 
     PoolShare share() {

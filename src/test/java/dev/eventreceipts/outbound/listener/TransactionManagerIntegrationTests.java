@@ -74,7 +74,10 @@ class TransactionManagerIntegrationTests {
         assertThatThrownBy(() -> new Deployment(database, listeners, KAFKA).close())
                 .rootCause()
                 .hasMessageContainingAll(
-                        "[transactionManager, kafkaTransactionManager]", "none of them is primary", "@Primary");
+                        "[transactionManager, kafkaTransactionManager]",
+                        "none of them is primary",
+                        "@Primary",
+                        "@Transactional methods that need another manager must then name it");
     }
 
     @Test
