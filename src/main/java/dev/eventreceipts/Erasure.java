@@ -62,7 +62,8 @@ public final class Erasure {
         }
 
         /**
-         * Selects all events whose data, subject or extensions contain a string.
+         * Selects all events whose data, subject or extensions contain a string. A recorded event's id, source, type
+         * and {@code dataschema} are not searched.
          *
          * @param text 4 to 1,000 characters, compared case-insensitively
          * @return the scope

@@ -19,7 +19,7 @@ public interface EventInterceptor {
      *
      * @param receipt the receipt; {@link Receipt#consumer()} is the id of the listener or contract
      * @param event the event; the extension {@code tenant} names the tenant, if the producer is a provider with
-     *     tenants. A sender of CloudEvents can write any value there
+     *     tenants. A sender of CloudEvents can write any value there, so check {@link Receipt#producer()} first
      * @param transaction begins the transaction, calls the listener, and commits
      * @throws NonRetryableEventException before running the transaction, to mark the event as failed without a retry
      * @throws Exception before running the transaction, to retry the event later

@@ -55,8 +55,9 @@ import java.lang.annotation.Target;
  *
  * <p>A method that calls a slow system can opt out with {@code @Transactional(propagation = NOT_SUPPORTED)}. It then
  * runs without a transaction, and the event is marked as delivered afterwards, so <b>it is handled at least once</b>.
- * That annotation must be on each method of the listener, not on the class, and excludes {@link #batchSize}. If the
- * event must wait, throw {@link RetryLaterException} or {@link RateLimitedException}.
+ * That annotation must be on each method of the listener, not on the class, and excludes {@link #batchSize}. Wrap the
+ * method's own statements in a {@code TransactionTemplate}, because a pool without auto-commit would discard them. If
+ * the event must wait, throw {@link RetryLaterException} or {@link RateLimitedException}.
  *
  * <p>All string attributes may contain <code>${…}</code> placeholders and <code>#{…}</code> expressions. Bean
  * Validation's constraints on the parameter's class are part of the contract. Startup fails if the method has an

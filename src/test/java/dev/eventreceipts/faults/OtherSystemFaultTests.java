@@ -100,6 +100,8 @@ class OtherSystemFaultTests {
         Map<String, String> environment = new HashMap<>(Database.environment(database.port()));
         environment.put("SPRING_PROFILES_ACTIVE", "reviews");
         environment.put("SPRING_DATASOURCE_HIKARI_MAXIMUMPOOLSIZE", "10");
+        // A statement outside a transaction then writes nothing, so the guide's code must not have one.
+        environment.put("SPRING_DATASOURCE_HIKARI_AUTOCOMMIT", "false");
         environment.put("TEST_SERVER", api.url());
         return new TwoInstances(directory, environment);
     }
@@ -120,9 +122,14 @@ class OtherSystemFaultTests {
         await().atMost(Duration.ofMinutes(8))
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() -> database.jdbc()
-                                .sql("select count(*) from review")
+                                .sql("select count(*) from event_receipts_outbox where state = 'confirmed'")
                                 .query(Integer.class)
                                 .single()
                         == count);
+        assertThat(database.jdbc()
+                        .sql("select count(*) from review")
+                        .query(Integer.class)
+                        .single())
+                .isEqualTo(count);
     }
 }

@@ -35,7 +35,8 @@ class ReviewListeners {
                 .requestFactory(new SimpleClientHttpRequestFactory())
                 .baseUrl(server)
                 .build();
-        jdbc.execute("create table if not exists review (number integer primary key, comment text)");
+        transactions.executeWithoutResult(
+                status -> jdbc.execute("create table if not exists review (number integer primary key, comment text)"));
     }
 
     @WebhookListener(
@@ -48,7 +49,8 @@ class ReviewListeners {
     void review(PullRequest request, Receipt receipt) {
         try {
             String comment = askReviewer(request, receipt.id());
-            transactions.executeWithoutResult(status -> save(request, comment));
+            transactions.executeWithoutResult(status ->
+                    jdbc.update("insert into review values (?, ?) on conflict do nothing", request.number(), comment));
         } catch (TooManyRequests e) {
             throw new RateLimitedException(Duration.ofMinutes(1), e);
         }
@@ -71,9 +73,5 @@ class ReviewListeners {
                 .body(request)
                 .retrieve()
                 .body(String.class);
-    }
-
-    private void save(PullRequest request, String comment) {
-        jdbc.update("insert into review values (?, ?) on conflict do nothing", request.number(), comment);
     }
 }

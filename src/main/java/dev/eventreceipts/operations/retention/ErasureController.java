@@ -33,7 +33,7 @@ class ErasureController {
      *
      * @param subject erases the events with exactly this subject
      * @param source with {@code subject} or {@code text}, limits the erasure to this source
-     * @param id with {@code source}, erases everything about this one event
+     * @param id with {@code source}, erases the data of this one event
      * @param text erases the events that contain this text of 4 to 1,000 characters, in any case
      * @param operator not needed if the operator is logged in
      */

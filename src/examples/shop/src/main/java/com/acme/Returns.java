@@ -58,7 +58,9 @@ class Returns {
         @Bean
         EventInterceptor tenantOfEvent() {
             return (receipt, event, transaction) -> {
-                CURRENT_TENANT.set((String) event.getExtension("tenant"));
+                if ("warehouse".equals(receipt.producer())) {
+                    CURRENT_TENANT.set((String) event.getExtension("tenant"));
+                }
                 transaction.run();
             };
         }

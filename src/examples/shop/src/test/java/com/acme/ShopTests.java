@@ -2,7 +2,11 @@ package com.acme;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
+import dev.eventreceipts.EventInterceptor;
+import dev.eventreceipts.Receipt;
 import dev.eventreceipts.test.DeliveryResult;
 import dev.eventreceipts.test.WebhookTester;
 import io.cloudevents.CloudEvent;
@@ -17,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Each listener from the signed request to its row. The tests need no secret and no database server. */
 @SpringBootTest
@@ -118,7 +123,29 @@ class ShopTests {
         assertThat(webhooks.send("warehouse", event)).isDeliveredTo("store-returns");
         assertThat(webhooks.from("warehouse").structured().send(event)).isDuplicate();
 
-        assertThat(column("select tenant from returned_article")).containsExactly("acme");
+        assertThat(column("select tenant from returned_article where article = 'anvil'"))
+                .containsExactly("acme");
+    }
+
+    @Test
+    void anotherProducerCannotChooseTheTenant(
+            @Autowired EventInterceptor interceptor,
+            @Autowired TransactionTemplate transactions,
+            @Autowired Returns returns)
+            throws Exception {
+        Receipt receipt = mock();
+        when(receipt.producer()).thenReturn("partner");
+        CloudEvent event = CloudEventBuilder.from(goodsArrived(1))
+                .withExtension("tenant", "acme")
+                .build();
+
+        interceptor.intercept(
+                receipt,
+                event,
+                () -> transactions.executeWithoutResult(status -> returns.store(new Returns.Returned("rope"))));
+
+        assertThat(column("select tenant from returned_article where article = 'rope'"))
+                .containsExactly("default");
     }
 
     private DeliveryResult completeCheckout(String order, String paymentStatus) {
