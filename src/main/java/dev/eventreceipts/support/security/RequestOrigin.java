@@ -57,7 +57,7 @@ public final class RequestOrigin {
      * Whether this is a cross-site request, which a browser sends with its user's credentials. Browsers report that in
      * {@code Sec-Fetch-Site} (Fetch Metadata) or, without TLS, in {@code Origin}.
      */
-    static boolean isOtherSite(HttpServletRequest request) {
+    public static boolean isOtherSite(HttpServletRequest request) {
         String site = request.getHeader("Sec-Fetch-Site");
         try {
             return site == null

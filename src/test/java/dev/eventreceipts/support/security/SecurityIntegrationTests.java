@@ -550,6 +550,42 @@ class SecurityIntegrationTests {
                     .isEqualTo(403);
         }
 
+        /** A browser sends these content types to any site, without a preflight request. */
+        @ParameterizedTest
+        @CsvSource({
+            "text/plain, Origin, http://evil.example",
+            "text/plain, Origin, http://localhost:1",
+            "application/x-www-form-urlencoded, Origin, null",
+            "multipart/form-data; boundary=a, Sec-Fetch-Site, cross-site",
+            ", Sec-Fetch-Site, same-site"
+        })
+        void pageOfAnotherSiteStoresNothing(String contentType, String header, String value) {
+            ReceiverClient receiver = new ReceiverClient(port);
+            String text = ReceiverClient.newId();
+            Map<String, String> headers =
+                    contentType == null ? Map.of(header, value) : Map.of(header, value, "Content-Type", contentType);
+            String rejections = "/rejections?from=" + Instant.now();
+
+            assertThat(receiver.post("/events", headers, text).line()).isEqualTo("403  forbidden");
+            assertThat(receiver.post("/webhooks/stripe", headers, text).status())
+                    .isEqualTo(404);
+            assertThat(receiver.get(rejections).body().path("items")).isEmpty();
+        }
+
+        /** The first request is from Node's {@code fetch}, and the second from the receiver's own page of the API. */
+        @ParameterizedTest
+        @CsvSource({"Sec-Fetch-Mode, cors", "Sec-Fetch-Site, same-origin"})
+        void programsAndOwnPagesStillDeliver(String header, String value) {
+            Map<String, String> headers =
+                    EventBuilder.order().id(ReceiverClient.newId()).headers();
+            headers.put(header, value);
+
+            assertThat(new ReceiverClient(port)
+                            .post("/events", headers, ReceiverClient.data(1, "paid"))
+                            .status())
+                    .isEqualTo(201);
+        }
+
         @Test
         void tunnelLetsProducersDeliverAndNobodyRead() {
             String host = "Host: tunnel.example";
