@@ -1,7 +1,5 @@
 package dev.eventreceipts.operations.retention;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import dev.eventreceipts.Erasure;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventSummary;
@@ -9,6 +7,7 @@ import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.ledger.LedgerErasure.StoredEvent;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -40,30 +39,42 @@ record Criterion(
         if (source != null && !source.equals(event.source())) {
             return false;
         }
+        String request = event.request();
         return text == null
                 ? names(event.summary())
                 : text.isIn(event.subject())
                         || text.isIn(event.extensions())
                         || text.isIn(event.data())
                         || text.isIn(event.recordKey())
-                        || isInHeader(text, event.request());
+                        || (request != null && text.isInHeader(request, new LimitedInflater(request.length())));
     }
 
     /**
-     * Whether a rejected input, or one event of a rejected batch, matches. If its attributes could not be read, a
-     * subject, a source or an id matches wherever it appears in quotes.
+     * Returns a test of whether a rejected input, or one event of a rejected batch, matches. If its attributes could
+     * not be read, a subject, a source or an id matches wherever it appears in quotes.
+     *
+     * @param stored the rejection's whole input. All events that one test gets share its limit for decompression
      */
-    boolean matches(Delivery input, EventSummary event) {
-        if (source != null && !(event.source() == null ? isQuoted(source, input) : source.equals(event.source()))) {
-            return false;
-        }
+    BiPredicate<Delivery, EventSummary> newMatcher(Delivery stored) {
+        var forSource = new LimitedInflater(stored.size());
+        var inflater = new LimitedInflater(stored.size());
+        return (input, event) -> isInSource(input, event, forSource) && matches(input, event, inflater);
+    }
+
+    private boolean isInSource(Delivery input, EventSummary event, LimitedInflater inflater) {
+        return source == null
+                || (event.source() == null ? isQuoted(source, input, inflater) : source.equals(event.source()));
+    }
+
+    private boolean matches(Delivery input, EventSummary event, LimitedInflater inflater) {
         if (text != null) {
-            return text.isIn(input.body()) || input.textsOutsideBody().anyMatch(value -> isInHeader(text, value));
+            return text.isIn(input.body(), inflater)
+                    || input.textsOutsideBody().anyMatch(value -> text.isInHeader(value, inflater));
         }
         if (event.source() != null || event.id() != null || event.subject() != null) {
             return names(event);
         }
-        return isQuoted(subject != null ? subject : id, input);
+        return isQuoted(subject != null ? subject : id, input, inflater);
     }
 
     /**
@@ -72,14 +83,6 @@ record Criterion(
      */
     boolean namesEventOf(UUID receipt) {
         return source != null && id != null && Ids.lowest(source, id).equals(Ids.lowest(receipt));
-    }
-
-    /**
-     * Searches a header both as text and as raw bytes, because the server decodes a header as one character per byte,
-     * even if the header is UTF-8.
-     */
-    private static boolean isInHeader(SearchText text, @Nullable String value) {
-        return value != null && (text.isIn(value) || text.isIn(value.getBytes(ISO_8859_1)));
     }
 
     boolean isIn(String freeText) {
@@ -94,8 +97,8 @@ record Criterion(
         return subject != null ? subject.equals(event.subject()) : Objects.equals(id, event.id());
     }
 
-    private static boolean isQuoted(@Nullable String value, Delivery input) {
-        return SearchText.from('"' + value + '"').isIn(input.body());
+    private static boolean isQuoted(@Nullable String value, Delivery input, LimitedInflater inflater) {
+        return SearchText.from('"' + value + '"').isIn(input.body(), inflater);
     }
 
     private Pattern asWord() {

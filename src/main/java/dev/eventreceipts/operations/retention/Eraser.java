@@ -33,10 +33,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Searches the tables for personal data, a few rows at a time, and removes what it has found. */
 @Component
@@ -142,28 +146,30 @@ class Eraser {
     }
 
     /**
-     * Searches one table in descending order from a key, until the time is up or there are enough findings. Changes
-     * nothing.
+     * Searches one table in descending order from a key, until the time is up or there are enough findings. The time is
+     * checked after each row, so at least one row is searched. Changes nothing.
      *
      * @return the key from which to continue; null at the end of the table
      */
     @Nullable
     UUID search(Table table, UUID before, Findings found, Duration time, int enough) {
-        Deadline deadline = Deadline.after(time);
+        // The time starts once the first page has been read. Otherwise a slow database would allow one row per page.
+        Supplier<Deadline> deadline = SingletonSupplier.of(() -> Deadline.after(time));
         Criterion criterion = found.criterion;
         UUID key = before;
         do {
             key = switch (table) {
-                case EVENTS -> searchEvents(key, found);
-                case REJECTIONS -> searchRejections(key, found);
+                case EVENTS -> searchEvents(key, found, deadline);
+                case REJECTIONS -> searchRejections(key, found, deadline);
                 case RESPONSES ->
                     criterion.text() != null && criterion.coversAllSources()
-                            ? searchTexts(messageRetention, key, found)
+                            ? searchTexts(messageRetention, key, found, deadline)
                             : null;
-                case AUDIT_LOG -> criterion.coversAllSources() ? searchTexts(auditRetention, key, found) : null;
-                case JOBS -> criterion.coversAllSources() ? searchTexts(jobRetention, key, found) : null;
+                case AUDIT_LOG ->
+                    criterion.coversAllSources() ? searchTexts(auditRetention, key, found, deadline) : null;
+                case JOBS -> criterion.coversAllSources() ? searchTexts(jobRetention, key, found, deadline) : null;
             };
-        } while (key != null && found.size() < enough && !deadline.hasPassed());
+        } while (key != null && found.size() < enough && !deadline.get().hasPassed());
         return key;
     }
 
@@ -171,21 +177,25 @@ class Eraser {
      * Searches the rows that have not reached their consumer yet, however old they are: the events of unfinished
      * messages, and open rejections. Erasing such a row means that its event is never processed. Changes nothing.
      *
-     * @return false if there are too many to search them all
+     * @return false if there are too many to search them all, or if the time is up
      */
-    boolean searchUndelivered(Table table, Findings found) {
+    boolean searchUndelivered(Table table, Findings found, Duration time) {
         List<UUID> ids =
                 switch (table) {
                     case EVENTS -> messageRetention.findUnfinished(CappedCount.LIMIT);
                     case REJECTIONS -> rejectionRetention.findOpenIds(CappedCount.LIMIT);
                     default -> List.of();
                 };
+        Deadline deadline = Deadline.after(time);
         for (int start = 0; start < ids.size(); start += LARGE_ROWS) {
             List<UUID> some = ids.subList(start, Math.min(ids.size(), start + LARGE_ROWS));
             if (table == Table.EVENTS) {
-                addEventsAbout(some, found);
+                searchRows(findReceipts(some), deadline, receipt -> addIfMatching(receipt, found));
             } else {
-                addRejections(some, found);
+                searchRows(some, deadline, id -> addRejection(id, found));
+            }
+            if (deadline.hasPassed()) {
+                return false;
             }
         }
         return ids.size() < CappedCount.LIMIT;
@@ -221,7 +231,7 @@ class Eraser {
         return new Counts(found.events.size(), undelivered, found.rejections.size(), open, found.redactions.size());
     }
 
-    private @Nullable UUID searchEvents(UUID before, Findings found) {
+    private @Nullable UUID searchEvents(UUID before, Findings found, Supplier<Deadline> deadline) {
         Criterion criterion = found.criterion;
         if (criterion.source() != null && criterion.id() != null) {
             addEventsAbout(List.of(Ids.lowest(criterion.source(), criterion.id())), found);
@@ -230,10 +240,15 @@ class Eraser {
         List<StoredEvent> rows = criterion.subject() != null
                 ? ledgerErasure.findEventsOfSubjectBefore(criterion.subject(), before, LARGE_ROWS)
                 : ledgerErasure.findEventsBefore(before, LARGE_ROWS);
-        List<StoredEvent> matching = rows.stream().filter(criterion::matches).toList();
-        matching.forEach(event -> add(event, found));
-        addEventsAbout(matching.stream().map(StoredEvent::contentId).toList(), found);
-        return rows.isEmpty() ? null : rows.get(rows.size() - 1).eventKey();
+        List<UUID> matching = new ArrayList<>();
+        int searched = searchRows(rows, deadline.get(), event -> {
+            if (criterion.matches(event)) {
+                add(event, found);
+                matching.add(event.contentId());
+            }
+        });
+        addEventsAbout(matching, found);
+        return rows.isEmpty() ? null : rows.get(searched - 1).eventKey();
     }
 
     /**
@@ -244,22 +259,27 @@ class Eraser {
      * @return the {@link Ids#lowest(UUID) lowest} ids of those events that have a row that does not match
      */
     private Set<UUID> addEventsAbout(Collection<UUID> ids, Findings found) {
-        List<OldReceipt> receipts =
-                ids.isEmpty() ? List.of() : ledgerRetention.findByIds(ledgerQueries.findReceiptIds(ids));
-        for (OldReceipt receipt : receipts) {
-            if (!found.events.containsKey(receipt.eventKey())) {
-                ledgerErasure.findEvent(receipt.eventKey()).stream()
-                        .filter(found.criterion::matches)
-                        .forEach(event -> add(event, found));
-            }
-            if (found.events.containsKey(receipt.eventKey())) {
-                found.receipts.add(receipt);
-            }
-        }
+        List<OldReceipt> receipts = findReceipts(ids);
+        receipts.forEach(receipt -> addIfMatching(receipt, found));
         return receipts.stream()
                 .filter(receipt -> !found.receipts.contains(receipt))
                 .map(receipt -> Ids.lowest(receipt.id()))
                 .collect(Collectors.toSet());
+    }
+
+    private List<OldReceipt> findReceipts(Collection<UUID> ids) {
+        return ids.isEmpty() ? List.of() : ledgerRetention.findByIds(ledgerQueries.findReceiptIds(ids));
+    }
+
+    private void addIfMatching(OldReceipt receipt, Findings found) {
+        if (!found.events.containsKey(receipt.eventKey())) {
+            ledgerErasure.findEvent(receipt.eventKey()).stream()
+                    .filter(found.criterion::matches)
+                    .forEach(event -> add(event, found));
+        }
+        if (found.events.containsKey(receipt.eventKey())) {
+            found.receipts.add(receipt);
+        }
     }
 
     private static void add(StoredEvent event, Findings found) {
@@ -272,26 +292,28 @@ class Eraser {
      * Searches the next page of rejections. An erasure reads every rejection, because no index covers the events inside
      * a batch. That is affordable, because the total size of the stored rejections is limited.
      */
-    private @Nullable UUID searchRejections(UUID before, Findings found) {
+    private @Nullable UUID searchRejections(UUID before, Findings found, Supplier<Deadline> deadline) {
         List<UUID> ids = rejectionRetention.findIdsBefore(before, LARGE_ROWS);
-        addRejections(ids, found);
-        return lastKey(ids, LARGE_ROWS, id -> id);
+        int searched = searchRows(ids, deadline.get(), id -> addRejection(id, found));
+        return lastKey(ids, searched, LARGE_ROWS, id -> id);
     }
 
-    private void addRejections(List<UUID> ids, Findings found) {
-        ids.stream().flatMap(id -> rejections.findWithInputById(id).stream()).forEach(rejection -> {
+    private void addRejection(UUID id, Findings found) {
+        rejections.findWithInputById(id).ifPresent(rejection -> {
             entities.detach(rejection); // Otherwise, the step's transaction would keep all inputs in memory.
-            boolean matches = found.criterion.matches(rejection.delivery(), rejection.event());
+            boolean matches =
+                    found.criterion.newMatcher(rejection.delivery()).test(rejection.delivery(), rejection.event());
             List<Delivery> batch = rejection.isValidEvent() ? List.of() : reader.splitBatch(rejection.delivery());
             if (matches && batch.isEmpty()) {
                 addRejected(rejection, reader.read(rejection.delivery()), rejection.event(), found);
             }
+            BiPredicate<Delivery, EventSummary> itemMatcher = found.criterion.newMatcher(rejection.delivery());
             for (Delivery item : batch) {
                 ReadResult read = reader.read(item);
                 EventSummary event = read instanceof ReadResult.Invalid invalid
                         ? invalid.event()
                         : read.events().get(0).event().summary();
-                if (found.criterion.matches(item, event)) {
+                if (itemMatcher.test(item, event)) {
                     addRejected(rejection, read, event, found);
                     matches = true;
                 }
@@ -315,20 +337,39 @@ class Eraser {
         }
     }
 
-    private static @Nullable UUID searchTexts(FreeTexts table, UUID before, Findings found) {
+    private static @Nullable UUID searchTexts(
+            FreeTexts table, UUID before, Findings found, Supplier<Deadline> deadline) {
         List<FreeTexts.Text> rows = table.findTextsBefore(before, SMALL_ROWS);
         // Skip the targets' responses to events that have been found. An erasure removes those responses together with
         // their events, so a preview must not count them again.
         Set<UUID> erased = found.receipts.stream().map(OldReceipt::id).collect(Collectors.toSet());
-        for (FreeTexts.Text row : rows) {
+        int searched = searchRows(rows, deadline.get(), row -> {
             if (row.text() != null && !erased.contains(row.id()) && found.criterion.isIn(row.text())) {
                 found.redactions.add(() -> table.redact(row, found.criterion::redact));
             }
-        }
-        return lastKey(rows, SMALL_ROWS, FreeTexts.Text::id);
+        });
+        return lastKey(rows, searched, SMALL_ROWS, FreeTexts.Text::id);
     }
 
-    private static <T> @Nullable UUID lastKey(List<T> rows, int limit, Function<T, UUID> key) {
-        return rows.size() < limit ? null : key.apply(rows.get(limit - 1));
+    /**
+     * Searches rows in their order, and checks the deadline after each, because a single row can take a second.
+     *
+     * @return how many rows were searched
+     */
+    private static <T> int searchRows(List<T> rows, Deadline deadline, Consumer<T> search) {
+        int searched = 0;
+        for (T row : rows) {
+            search.accept(row);
+            searched++;
+            if (deadline.hasPassed()) {
+                break;
+            }
+        }
+        return searched;
+    }
+
+    /** Returns the key of the last row that was searched; null if that was the last row of the table. */
+    private static <T> @Nullable UUID lastKey(List<T> rows, int searched, int limit, Function<T, UUID> key) {
+        return searched == rows.size() && searched < limit ? null : key.apply(rows.get(searched - 1));
     }
 }

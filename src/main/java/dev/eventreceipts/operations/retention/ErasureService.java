@@ -40,6 +40,9 @@ public class ErasureService implements JobKind<Criterion> {
     /** How long one step of the job searches. The time is short, because on H2 deliveries wait during the search. */
     private static final Duration SEARCH_IN_STEP = Duration.ofMillis(100);
 
+    /** How long a preview that has run out of time goes on to search the undelivered rows of one table. */
+    private static final Duration SEARCH_OF_UNDELIVERED = Duration.ofSeconds(10);
+
     private static final int MAX_FINDINGS_IN_PREVIEW = 10_000;
 
     private static final List<Table> TABLES = List.of(Table.values());
@@ -97,7 +100,7 @@ public class ErasureService implements JobKind<Criterion> {
             Duration time = searchInPreview.getOrDefault(table, SEARCH_IN_STEP);
             if (eraser.search(table, Eraser.HIGHEST_KEY, found, time, MAX_FINDINGS_IN_PREVIEW) != null) {
                 isComplete = false;
-                hasAllUndelivered &= eraser.searchUndelivered(table, found);
+                hasAllUndelivered &= eraser.searchUndelivered(table, found, SEARCH_OF_UNDELIVERED);
             }
         }
         return new ErasureView.Preview(eraser.count(found), isComplete, hasAllUndelivered, found.examples());

@@ -49,7 +49,7 @@ public record ErasureView(
      * @param complete false if the search reached its time limit of about a second, so that the counts of events,
      *     rejections and quotes are lower bounds
      * @param undeliveredComplete whether the counts of undelivered messages and open rejections are totals. Their
-     *     search has no time limit, and stops only after 100,000 unfinished messages or open rejections
+     *     search stops after ten seconds or 100,000 rows of either kind
      * @param examples up to ten of the recorded events. Each attribute is truncated to 1,000 characters
      */
     @Schema(name = "ErasurePreview")

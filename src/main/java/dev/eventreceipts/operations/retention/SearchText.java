@@ -6,25 +6,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.core.cloudevent.PercentEncoding;
 import dev.eventreceipts.core.cloudevent.StrictJson;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.net.URLDecoder;
 import java.util.Base64;
 import java.util.UUID;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds a string by its hash, so that a job's row and its backups never contain the string. A rolling checksum picks
  * the few positions where the string may occur (Rabin-Karp), and a salted SHA-256 decides. Case is ignored.
  *
- * <p>The search also decodes JSON escapes, percent-encoding, Base64, gzip and deflate.
+ * <p>The search also decodes JSON escapes, percent-encoding, Base64, gzip and deflate. Beyond the limit of
+ * {@link LimitedInflater}, it only stops decompressing.
  *
  * @param checksum the string's rolling checksum; it has only 16 bits, so that it reveals little about the string
  */
@@ -37,7 +32,6 @@ record SearchText(int length, short checksum, String salt, String hash) {
     /** How many encodings may be nested, such as JSON in gzip in Base64 in JSON. */
     private static final int MAX_LAYERS = 4;
 
-    private static final int MAX_INFLATED_BYTES = 8 << 20;
     private static final Pattern JSON_ESCAPE = Pattern.compile("\\\\(u\\p{XDigit}{4}|[\"\\\\/nrt])");
     private static final Pattern BASE64 = Pattern.compile("[\\w+/-]{6,}+");
 
@@ -49,11 +43,24 @@ record SearchText(int length, short checksum, String salt, String hash) {
     }
 
     boolean isIn(@Nullable String text) {
-        return text != null && isInText(text, MAX_LAYERS);
+        return text != null && isInText(text, MAX_LAYERS, new LimitedInflater(text.length()));
     }
 
     boolean isIn(byte @Nullable [] bytes) {
-        return bytes != null && isInBytes(bytes, MAX_LAYERS);
+        return bytes != null && isIn(bytes, new LimitedInflater(bytes.length));
+    }
+
+    /** Searches one part of a stored value, with the inflater that all its parts share. */
+    boolean isIn(byte[] part, LimitedInflater inflater) {
+        return isInBytes(part, MAX_LAYERS, inflater);
+    }
+
+    /**
+     * Searches a header both as text and as raw bytes, because the server decodes a header as one character per byte,
+     * even if the header is UTF-8.
+     */
+    boolean isInHeader(String value, LimitedInflater inflater) {
+        return isInText(value, MAX_LAYERS, inflater) || isIn(value.getBytes(ISO_8859_1), inflater);
     }
 
     /**
@@ -71,14 +78,14 @@ record SearchText(int length, short checksum, String salt, String hash) {
         return isIn(redacted) ? ERASED : redacted;
     }
 
-    private boolean isInBytes(byte[] bytes, int layers) {
-        byte[] inflated = layers > 0 ? inflate(bytes) : null;
-        return (inflated != null && isInBytes(inflated, layers - 1))
-                || isInText(new String(bytes, UTF_8), layers)
+    private boolean isInBytes(byte[] bytes, int layers, LimitedInflater inflater) {
+        byte[] inflated = layers > 0 ? inflater.inflate(bytes) : null;
+        return (inflated != null && isInBytes(inflated, layers - 1, inflater))
+                || isInText(new String(bytes, UTF_8), layers, inflater)
                 || (StrictJson.decodeUtf8(bytes) == null && indexIn(new String(bytes, ISO_8859_1), 0) >= 0);
     }
 
-    private boolean isInText(String text, int layers) {
+    private boolean isInText(String text, int layers, LimitedInflater inflater) {
         if (indexIn(text, 0) >= 0) {
             return true;
         }
@@ -88,13 +95,13 @@ record SearchText(int length, short checksum, String salt, String hash) {
         String unescaped =
                 text.indexOf('\\') < 0 ? text : JSON_ESCAPE.matcher(text).replaceAll(SearchText::unescape);
         if (!unescaped.equals(text)) {
-            return isInText(unescaped, layers - 1);
+            return isInText(unescaped, layers - 1, inflater);
         }
         return isPercentEncodedIn(text)
                 || BASE64.matcher(text)
                         .results()
                         .filter(run -> run.end() - run.start() > length)
-                        .anyMatch(run -> isInBytes(decodeBase64(run.group()), layers - 1));
+                        .anyMatch(run -> isInBytes(decodeBase64(run.group()), layers - 1, inflater));
     }
 
     /** Searches the percent-decoded text, with both meanings of {@code +}: a space in a form, and a plus elsewhere. */
@@ -156,24 +163,5 @@ record SearchText(int length, short checksum, String salt, String hash) {
     private static byte[] decodeBase64(String run) {
         String whole = run.length() % 4 == 1 ? run.substring(0, run.length() - 1) : run;
         return Base64.getDecoder().decode(whole.replace('-', '+').replace('_', '/'));
-    }
-
-    /** Decompresses gzip (RFC 1952) or zlib (RFC 1950) data. Returns null if the first byte fits neither format. */
-    private static byte @Nullable [] inflate(byte[] bytes) {
-        if (bytes.length == 0 || (bytes[0] != 0x1f && bytes[0] != 0x78)) {
-            return null;
-        }
-        ByteArrayOutputStream inflated = new ByteArrayOutputStream();
-        InputStream compressed = new ByteArrayInputStream(bytes);
-        try (InputStream in =
-                bytes[0] == 0x1f ? new GZIPInputStream(compressed) : new InflaterInputStream(compressed)) {
-            byte[] buffer = new byte[4096];
-            for (int n = in.read(buffer); n > 0 && inflated.size() < MAX_INFLATED_BYTES; n = in.read(buffer)) {
-                inflated.write(buffer, 0, n);
-            }
-        } catch (IOException e) {
-            // The beginning of damaged data is still readable, and is searched.
-        }
-        return inflated.toByteArray();
     }
 }

@@ -18,6 +18,7 @@ import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.outbound.listener.StripeEvents;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.htmlunit.WebClient;
 import org.htmlunit.html.DomElement;
 import org.htmlunit.html.HtmlInput;
@@ -400,6 +402,83 @@ class ErasureIntegrationTests {
                 ReflectionTestUtils.setField(erasures, "searchInPreview", times);
                 awaitEnd(ErasureService.path(erasures.start(Erasure.Scope.byText(name), "ada", "clean up")));
             }
+        }
+
+        @Test
+        void searchWithoutTimeStopsAfterEachRowAndSkipsNone() {
+            String name = newName();
+            for (int i = 0; i < 3; i++) {
+                send(ReceiverClient.newId(), "filed", "charge", stripe(name));
+                String rejection = send(ReceiverClient.newId(), "unknown", "charge", stripe(name))
+                        .at("/rejection");
+                receiver.postJson(rejection + "/dismiss", """
+                        {"reason": "asked by %s"}""".formatted(name));
+            }
+            Eraser eraser = running.bean(Eraser.class);
+
+            for (var table : List.of(Eraser.Table.EVENTS, Eraser.Table.REJECTIONS, Eraser.Table.AUDIT_LOG)) {
+                List<Integer> findingsPerStep = new ArrayList<>();
+                for (UUID key = Eraser.HIGHEST_KEY; key != null; ) {
+                    var found = new Eraser.Findings(Criterion.from(Erasure.Scope.byText(name)));
+                    key = eraser.search(table, key, found, Duration.ZERO, 100);
+                    findingsPerStep.add(found.size());
+                }
+                assertThat(findingsPerStep)
+                        .as(table.name())
+                        .filteredOn(size -> size > 0)
+                        .containsExactly(1, 1, 1);
+            }
+        }
+
+        @Test
+        void searchOfUndeliveredRowsStopsWhenItsTimeIsUp() {
+            String name = newName();
+            for (String type : List.of("paid", "paid", "unknown", "unknown")) {
+                send(ReceiverClient.newId(), type, "charge", stripe(name));
+            }
+
+            for (var table : List.of(Eraser.Table.EVENTS, Eraser.Table.REJECTIONS)) {
+                var found = new Eraser.Findings(Criterion.from(Erasure.Scope.byText(name)));
+
+                assertThat(running.bean(Eraser.class).searchUndelivered(table, found, Duration.ZERO))
+                        .isFalse();
+                assertThat(found.size()).isLessThan(2);
+            }
+        }
+
+        @Test
+        void erasureFinishesBehindAPageOfCompressionBombsAndSparesThem() throws IOException {
+            String name = newName();
+            String bomb = SearchTextTests.compress((SearchTextTests.compress(" ".repeat(8 << 20)) + " ").repeat(40));
+            String data = """
+                    {"data": {"object": {"customer": "%s"}}}""";
+            send(ReceiverClient.newId(), "filed", "charge", data.formatted(bomb + " " + name));
+            send(ReceiverClient.newId(), "unknown", "charge", data.formatted(bomb + " " + name));
+            send(ReceiverClient.newId(), "unknown", "bomb", data.formatted(bomb));
+            for (int i = 0; i < 25; i++) {
+                send(ReceiverClient.newId(), "filed", "bomb", data.formatted(bomb));
+            }
+
+            Response erasure = erase("\"text\":\"%s\"".formatted(name), "a request");
+
+            assertThat(erasure.at("/counts/events")).isEqualTo("1");
+            assertThat(erasure.at("/counts/rejections")).isEqualTo("1");
+            assertIsGone(name);
+            erase("\"subject\":\"bomb\"", "They would slow down the other tests.");
+        }
+
+        @Test
+        void eventsOfARejectedBatchShareOneInflationLimit() throws IOException {
+            String name = newName();
+            String large = SearchTextTests.compress(" ".repeat(3 << 20)) + " ".repeat(1_000);
+            String batch = Stream.of(large, large, large, SearchTextTests.compress(name))
+                    .map(customer -> json(ReceiverClient.newId(), "", customer))
+                    .collect(Collectors.joining(",", "[", "]"));
+            assertThat(receiver.post("/events", BATCH, batch).status()).isEqualTo(400);
+
+            assertThat(erase("\"text\":\"%s\"".formatted(name), "a request").at("/counts/rejections"))
+                    .isEqualTo("0");
+            erase("\"text\":\"%s\"".formatted(large.substring(0, 40)), "It would slow down the other tests.");
         }
 
         @Test

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
@@ -73,10 +74,69 @@ class SearchTextTests {
     }
 
     @Test
+    void valueInflatesToAThousandTimesItsSize() throws IOException {
+        byte[] near = gzip(gzip((" ".repeat(50_000) + ADDRESS).getBytes(UTF_8)));
+        byte[] far = gzip(gzip((" ".repeat(500_000) + ADDRESS).getBytes(UTF_8)));
+
+        assertThat(List.of(near.length, far.length)).allMatch(size -> size > 51 && size < 500);
+        assertThat(search.isIn(near)).isTrue();
+        assertThat(search.isIn(far)).isFalse();
+    }
+
+    @Test
+    void allPartsOfAValueInflateToEightMegabytesTogether() throws IOException {
+        String megabyte = compress(" ".repeat(1 << 20)) + " ";
+        String padding = " ".repeat(10_000);
+
+        assertThat(search.isIn(padding + megabyte.repeat(7) + compress(ADDRESS)))
+                .isTrue();
+        assertThat(search.isIn(padding + megabyte.repeat(8) + compress(ADDRESS)))
+                .isFalse();
+    }
+
+    @Test
+    void limitStopsOnlyInflatingAndIsNoMatch() throws IOException {
+        String bomb = compress((compress(" ".repeat(8 << 20)) + " ").repeat(40)) + " ";
+
+        assertThat(search.isIn(bomb)).isFalse();
+        assertThat(search.redact(bomb)).isEqualTo(bomb);
+        assertThat(search.isIn(bomb + Base64.getEncoder().encodeToString(ADDRESS.getBytes(UTF_8))))
+                .isTrue();
+        assertThat(search.isIn(bomb + "zo%C3%AB%2Bshop%40example.com")).isTrue();
+        assertThat(search.isIn(compress(compress(ADDRESS + " ".repeat(9 << 20)))))
+                .isTrue();
+    }
+
+    @Test
+    void damagedDataCountsTowardsTheLimit() throws IOException {
+        String truncated = compress("").substring(0, 12) + "_".repeat(12) + " ";
+
+        assertThat(search.isIn(truncated.repeat(1_000) + compress(ADDRESS))).isTrue();
+        assertThat(search.isIn(truncated.repeat(10_000) + compress(ADDRESS))).isFalse();
+    }
+
+    @Test
+    void findsTheTextBehindManyEmptyGzipMembers() throws IOException {
+        byte[] empty = gzip(new byte[0]);
+        ByteArrayOutputStream members = new ByteArrayOutputStream();
+        for (int i = 0; i < 50_000; i++) {
+            members.write(empty);
+        }
+        members.write(gzip(ADDRESS.repeat(3).getBytes(UTF_8)));
+
+        assertThat(search.isIn(members.toByteArray())).isTrue();
+    }
+
+    @Test
     void redactsEachOccurrenceWithoutKeepingTheText() {
         assertThat(search.redact(ADDRESS + " is " + ADDRESS + "!")).isEqualTo("[erased] is [erased]!");
         assertThat(search.redact("see zo%C3%AB%2Bshop%40example.com")).isEqualTo("[erased]");
         assertThat(search.toString()).doesNotContain("shop");
+    }
+
+    /** Returns the Base64 of the gzip of a text. */
+    static String compress(String text) throws IOException {
+        return Base64.getEncoder().encodeToString(gzip(text.getBytes(UTF_8)));
     }
 
     static byte[] gzip(byte[] plain) throws IOException {
