@@ -4,6 +4,7 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.search.ExportAudit;
 import dev.eventreceipts.support.security.CurrentOperator;
 import dev.eventreceipts.support.web.OperatorTextValidator;
+import dev.eventreceipts.support.web.ProblemType;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.beans.PropertyEditorSupport;
@@ -52,7 +53,11 @@ class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
     @Override
     public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
         if (handler instanceof HandlerMethod) {
-            OperatorTextValidator.checkParameters(request);
+            // Spring would bind type[0] as an element of a list, and fail because the parameter is not a list.
+            ProblemType.INVALID_PARAMETER.throwIf(
+                    OperatorTextValidator.checkParameters(request).keySet().stream()
+                            .anyMatch(name -> name.contains("[") || name.contains(".")),
+                    "The name of a parameter must not contain a bracket or a dot.");
         }
         return true;
     }

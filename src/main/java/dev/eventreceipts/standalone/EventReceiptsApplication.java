@@ -28,6 +28,7 @@ import org.springframework.boot.web.server.ConfigurableWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.boot.web.servlet.FilterRegistration;
+import org.springframework.boot.webmvc.error.ErrorController;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
@@ -94,6 +95,15 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
                 receiver.getObject().router().security().doFilter(request, response, chain);
             }
         };
+    }
+
+    /**
+     * Replaces Spring Boot's error controller, which answers a direct request for {@code /error} with 500. The program
+     * needs none, because {@link #springSecurityFilterChain} passes all errors to the receiver.
+     */
+    @Bean
+    ErrorController noErrorController() {
+        return new ErrorController() {};
     }
 
     /** Keeps Spring MVC from starting Hibernate Validator. It is on the class path only because of springdoc. */

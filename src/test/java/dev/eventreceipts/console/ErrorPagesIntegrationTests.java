@@ -9,8 +9,11 @@ import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.util.Map;
+import org.htmlunit.HttpMethod;
 import org.htmlunit.WebClient;
+import org.htmlunit.WebRequest;
 import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A browser gets a page where a program gets a problem as JSON. */
@@ -61,6 +65,48 @@ class ErrorPagesIntegrationTests {
             })
     void unknownAddressIsAPage(String path) throws IOException {
         assertPage(path, 404, "There is nothing at this address.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"})
+    void errorPathIsAnUnknownAddress(String method) {
+        ReceiverClient ada = running.client().asOperator("ada");
+
+        Response response = ada.send(
+                ada.request("/error").method(method, BodyPublishers.noBody()).build());
+
+        assertThat(response.status()).isEqualTo(404);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/console/events?type%5B0%5D=1",
+                "/console/events?type%5Ba%5D=1",
+                "/console/events?type.a=1",
+                "/console/activity?limit%5B0%5D=1",
+                "/console/incident?reason%5B0%5D=1"
+            })
+    void indexedOrNestedParameterIsRejected(String path) throws IOException {
+        assertPage(path, 400, "The name of a parameter must not contain");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /incident/replay  | type=LONG
+            /incident/dismiss | producer=LONG&why=a&shownAt=2026-01-01T00:00:00Z
+            /outbox           | decision=RETRY&consumer=LONG&all=true&seenAt=2026-01-01T00:00:00Z
+            /outbox           | decision=DISMISS&consumer=a&all=true&resultVersion=1&seenAt=2026-01-01T00:00:00Z
+            """)
+    void invalidFormIsRejected(String path, String fields) throws IOException {
+        String token = open("/console").<HtmlInput>getElementByName("_csrf").getValue();
+        var form = new WebRequest(
+                URI.create("http://localhost:" + running.port() + "/console" + path)
+                        .toURL(),
+                HttpMethod.POST);
+        form.setRequestBody(fields.replace("LONG", "a".repeat(10_000)) + "&confirmed=true&reason=a&_csrf=" + token);
+
+        assertThat(browser.loadWebResponse(form).getStatusCode()).isEqualTo(400);
     }
 
     @Test
