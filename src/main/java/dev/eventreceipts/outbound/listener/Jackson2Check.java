@@ -1,17 +1,20 @@
 package dev.eventreceipts.outbound.listener;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
+import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.PropertyNamingStrategies;
@@ -20,6 +23,8 @@ import tools.jackson.databind.annotation.JsonDeserialize;
 import tools.jackson.databind.annotation.JsonNaming;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.AnnotatedClass;
+import tools.jackson.databind.introspect.AnnotatedField;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
 
 /**
  * Collects the annotations of Jackson 2 that would give a listener wrong values, because Jackson 3 ignores them. For
@@ -62,6 +67,23 @@ final class Jackson2Check {
             find(annotated, OLD_DESERIALIZE)
                     .filter(old -> lacksReplacement(old, type))
                     .ifPresent(old -> reportDeserialize(place));
+        }
+    }
+
+    /**
+     * Checks the {@code @JsonDeserialize} on a class's fields. Jackson 3 may not count them as part of a property, for
+     * example if they are private and final, and the constructor sets them.
+     */
+    void checkFields(BeanDescription description) {
+        Set<String> migrated = description.findProperties().stream()
+                .filter(property -> property.getPrimaryMember() != null
+                        && property.getPrimaryMember().hasAnnotation(JsonDeserialize.class))
+                .map(BeanPropertyDefinition::getInternalName)
+                .collect(Collectors.toSet());
+        for (AnnotatedField field : description.getClassInfo().fields()) {
+            if (!migrated.contains(field.getName()) && !field.hasAnnotation(JsonIgnore.class)) {
+                checkDeserialize(field, field.getType(), nameOf(description.getType()) + "." + field.getName());
+            }
         }
     }
 

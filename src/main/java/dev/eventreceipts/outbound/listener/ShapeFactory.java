@@ -182,6 +182,10 @@ final class ShapeFactory {
         config.getSubtypeResolver()
                 .collectAndResolveSubtypesByTypeId(config, context.introspectClassAnnotations(type))
                 .forEach(subtype -> forType(context.constructType(subtype.getType()), reading));
+        Class<?> fallback = context.findTypeDeserializer(type).getDefaultImpl();
+        if (fallback != null) {
+            forType(context.constructType(fallback), reading);
+        }
     }
 
     private static boolean canCreate(ValueDeserializer<?> deserializer) {
@@ -250,6 +254,7 @@ final class ShapeFactory {
         BeanDescription description = describe(type, bean);
         if (enclosing != Reading.CUSTOM) {
             jackson2Check.checkNaming(description.getClassInfo());
+            jackson2Check.checkFields(description);
         }
         boolean isSelected = enclosing == Reading.SELECTED && canSelectProperties(bean, description);
         Reading reading = isSelected ? Reading.SELECTED : enclosing.unselected();
@@ -416,7 +421,11 @@ final class ShapeFactory {
     private Shape forWholeMember(AnnotatedMember member, JavaType type, String place, Reading reading) {
         try {
             checkJackson2(member, type, place, reading);
-            forType(type, Jackson2Check.delegatesToApplication(member) ? Reading.CUSTOM : reading.unselected());
+            Reading inner = Jackson2Check.delegatesToApplication(member) ? Reading.CUSTOM : reading.unselected();
+            Stream.ofNullable(context.getAnnotationIntrospector().findSubtypes(context.getConfig(), member))
+                    .flatMap(List::stream)
+                    .forEach(subtype -> forType(context.constructType(subtype.getType()), inner));
+            forType(type, inner);
         } catch (JacksonException e) {
             // The member has its own deserializer, so Jackson need not be able to read the type.
         }

@@ -183,8 +183,37 @@ class Jackson2Tests {
 
     record Holder(@JsonDeserialize(using = OldReader.class) Opaque value) {}
 
+    /** What Lombok's {@code @Value} generates. */
+    public static final class Immutable {
+        @JsonDeserialize(converter = OldCents.class)
+        private final BigDecimal amount;
+
+        @JsonCreator(mode = JsonCreator.Mode.PROPERTIES)
+        public Immutable(BigDecimal amount) {
+            this.amount = amount;
+        }
+
+        public BigDecimal getAmount() {
+            return amount;
+        }
+    }
+
+    record Voucher(Price price) implements Opaque {}
+
+    record WithSubtypes(
+            @JsonTypeInfo(use = JsonTypeInfo.Id.NAME) @JsonSubTypes(@JsonSubTypes.Type(Voucher.class))
+            List<Opaque> values) {}
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, defaultImpl = Fallback.class)
+    interface WithDefault {}
+
+    record Fallback(Price price) implements WithDefault {}
+
     static Stream<Arguments> ignoredAnnotations() {
         return Stream.of(
+                row(new Reads<Immutable>() {}, "@JsonDeserialize on Immutable.amount"),
+                row(new Reads<WithSubtypes>() {}, "@JsonDeserialize on Price.amount"),
+                row(new Reads<WithDefault>() {}, "@JsonDeserialize on Price.amount"),
                 row(new Reads<Identified>() {}, "@JsonDeserialize on Identified.amount"),
                 row(new Reads<Holder>() {}, "@JsonDeserialize on Holder.value"),
                 row(new Reads<Coupon>() {}, "@JsonNaming on Coupon"),
