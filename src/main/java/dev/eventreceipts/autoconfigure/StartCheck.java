@@ -92,8 +92,9 @@ final class StartCheck implements BeanFactoryPostProcessor {
                 "org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration", classLoader)) {
             throw new InvalidSetupException(
                     "Event Receipts needs Jackson 3, but the application does not have its starter.",
-                    "Add the dependency org.springframework.boot:spring-boot-starter-jackson. If your controllers must"
-                            + " stay on Jackson 2, also set spring.http.converters.preferred-json-mapper to jackson2.");
+                    "Add the dependency org.springframework.boot:spring-boot-starter-jackson. Your controllers then"
+                            + " switch to Jackson 3, which ignores the settings and some annotations of Jackson 2. To prevent"
+                            + " that, also set spring.http.converters.preferred-json-mapper to jackson2.");
         }
     }
 
