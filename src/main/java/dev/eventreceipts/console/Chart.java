@@ -24,6 +24,11 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
             return new Axis(Instant.ofEpochSecond(first * minutes * 60), minutes, size);
         }
 
+        /** The length of one interval, such as "minute" or "30 minutes". */
+        public String interval() {
+            return minutes == 1 ? "minute" : minutes + " minutes";
+        }
+
         public Instant startOf(int interval) {
             return start.plus(Duration.ofMinutes((long) interval * minutes));
         }

@@ -44,14 +44,19 @@ class ChartPage {
         List<Sum> sums =
                 traffic.sumUp(consumer == null ? producer : consumer, axis.start(), axis.minutes(), axis.size());
         List<Layer> layers = Layer.OF_PRODUCER;
+        String heading = "Events received";
         if (consumer != null) {
             ConsumerContract contract = contracts
                     .freshIfAvailable()
                     .find(consumer)
                     .orElseThrow(() -> ProblemException.notFound("consumer"));
             layers = StatusService.layersOf(contract);
-            model.addAttribute("delay", contract.deliverTo() == null ? null : Chart.ofDelay(axis, sums));
+            if (contract.deliverTo() != null) {
+                heading = "Events delivered, and failed attempts";
+                model.addAttribute("delay", Chart.ofDelay(axis, sums));
+            }
         } else if (producer == null) {
+            heading = "Events received, and failed attempts";
             // Notifications about incidents come from no producer, and would make an outage look like traffic.
             layers = Layer.OF_ALL;
             sums = sums.stream()
@@ -59,6 +64,7 @@ class ChartPage {
                     .toList();
         }
         model.addAttribute("chart", Chart.of(axis, layers, sums))
+                .addAttribute("heading", heading)
                 .addAttribute("hours", hours)
                 .addAttribute("producer", producer)
                 .addAttribute("consumer", consumer);

@@ -1,5 +1,8 @@
 package dev.eventreceipts.console;
 
+import dev.eventreceipts.console.Diagnosis.Analysis;
+import dev.eventreceipts.console.Diagnosis.Fix;
+import dev.eventreceipts.console.Diagnosis.Steps;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
@@ -7,16 +10,16 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.core.revision.Declaration;
 import dev.eventreceipts.operations.incident.RejectionGroupService;
 import dev.eventreceipts.operations.incident.RejectionGroupService.Group;
 import dev.eventreceipts.support.host.Host;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
-import org.springframework.ui.Model;
 
-/** Adds to an incident's page why its events were rejected, and where to repair that. */
+/** Finds out why the events of an incident were rejected, and where to repair that. */
 @Component
 class IncidentDiagnosis {
 
@@ -42,56 +45,54 @@ class IncidentDiagnosis {
         this.host = host;
     }
 
-    /**
-     * Where a developer makes the rejected events acceptable. The page does not say which change is right, because only
-     * a person knows what a new field means.
-     *
-     * @param origin the file or the method to change; null if a new consumer is needed
-     * @param warning what the receiver cannot check; null if the contract covers everything
-     */
-    record Fix(
-            @Nullable String origin,
-            boolean isListener,
-            @Nullable String warning) {
-
-        static Fix of(Declaration declared, ValidEvent event) {
-            var part = declared.contract().partFor(event);
-            return new Fix(
-                    declared.originOf(part), declared.isListener(), part.readsBody() ? Declaration.BODY_WARNING : null);
-        }
-    }
-
-    void describe(Group group, Model model) {
+    /** @param count how many events the whole incident concerns */
+    Diagnosis describe(Group group, long count) {
         IncidentCause cause = IncidentCause.of(group);
         ConsumerContract contract = contractOf(cause);
         List<Rejection> newest = sampler.newest(cause);
-        boolean isFixed = newest.stream().anyMatch(diagnosis::isFixed);
-        model.addAttribute("cause", cause)
-                .addAttribute("group", group)
-                .addAttribute("filter", cause.wholeIncident())
-                .addAttribute("byProducer", group.fixedBy().isProducer())
-                .addAttribute("contract", contract)
-                .addAttribute("isFixed", isFixed);
-        if (newest.isEmpty()) { // A replay has just closed the last open rejection.
-            return;
+        if (newest.stream().anyMatch(diagnosis::isFixed)) {
+            return new Diagnosis(group, contract, diagnosis.forecast(sampler.oldest(cause)), null);
         }
-        model.addAttribute("newest", newest.get(0))
-                .addAttribute("why", newest.get(0).firstViolation());
-        boolean isConflict = group.reasonType().isConflict();
-        if (isFixed) {
-            model.addAttribute("forecast", diagnosis.forecast(sampler.oldest(cause)));
-            return;
+        Steps steps = newest.isEmpty() ? null : findSteps(group, count, contract, newest.get(0));
+        return new Diagnosis(group, contract, null, steps);
+    }
+
+    private Steps findSteps(Group group, long count, @Nullable ConsumerContract contract, Rejection newest) {
+        Analysis analysis = analyze(group, contract, newest);
+        String value = diagnosis.value(newest, analysis.why());
+        String message = null;
+        if (analysis.byProducer()) {
+            message = count == 1
+                    ? writeAboutOne(group, newest, analysis.why(), value)
+                    : writeAboutMany(group, count, newest, analysis.why(), value);
         }
-        model.addAttribute("ids", sampler.findIds(cause))
-                .addAttribute("maxIds", IncidentEventSampler.MAX_IDS)
-                .addAttribute("isBatch", sampler.isBatch(newest.get(0)));
-        ValidEvent event =
-                isConflict ? null : sampler.readEvent(cause, newest.get(0)).orElse(null);
-        if (event != null && contract == null) {
-            model.addAttribute("fix", new Fix(null, !host.isStandalone(), null));
-        } else if (event != null && contract != null) {
-            explain(cause, contract, newest.get(0), event, model);
-        }
+        return new Steps(
+                newest, analysis, value, message, rejectionGroups.isProvider(group.producer()), contracts.isSample());
+    }
+
+    /** Writes the message that asks a producer to correct its only rejected event. */
+    private String writeAboutOne(Group group, Rejection rejection, Violation why, @Nullable String value) {
+        String id = Objects.toString(rejection.event().abbreviated().id(), "");
+        return "Your event %s was rejected: %s".formatted(id, why.detail())
+                + (value == null ? "" : " Its " + value + ".")
+                + "\nPlease correct it, and send it again"
+                + (group.reasonType().isConflict() ? "." : " with the same id.")
+                + (sampler.isBatch(rejection)
+                        ? " The other events of its batch were rejected with it, so send them again too."
+                        : "");
+    }
+
+    private String writeAboutMany(Group group, long count, Rejection newest, Violation why, @Nullable String value) {
+        List<String> ids = sampler.findIds(IncidentCause.of(group));
+        String label = count <= IncidentEventSampler.MAX_IDS ? "Their ids" : "The first " + ids.size() + " ids";
+        return "%s of your events were rejected: %s".formatted(TextFormatter.number(count), why.detail())
+                + (value == null ? "" : " In the newest, " + value + ".")
+                + "\nPlease correct them, and send them again"
+                + (group.reasonType().isConflict() ? "." : " with the same ids.")
+                + (sampler.isBatch(newest)
+                        ? " The other events of their batches were rejected with them, so send those again too."
+                        : "")
+                + (ids.isEmpty() ? "" : "\n\n" + label + ": " + String.join(", ", ids));
     }
 
     /**
@@ -108,14 +109,24 @@ class IncidentDiagnosis {
                 .orElse(null);
     }
 
-    /** Finds out why the active contract rejects the events, and who can change that. */
-    private void explain(
-            IncidentCause cause, ConsumerContract contract, Rejection newest, ValidEvent event, Model model) {
-        Violation violation = contract.incompatibilityWith(event);
-        if (violation != null) { // Its message already says how to fix the problem.
-            model.addAttribute("why", violation);
-            return;
+    private Analysis analyze(Group group, @Nullable ConsumerContract contract, Rejection newest) {
+        Optional<ValidEvent> event =
+                group.reasonType().isConflict() ? Optional.empty() : sampler.readEvent(IncidentCause.of(group), newest);
+        if (event.isEmpty()) {
+            return Analysis.withoutVerdict(newest.firstViolation(), group, null);
         }
+        if (contract == null) {
+            return Analysis.withoutVerdict(newest.firstViolation(), group, new Fix(null, !host.isStandalone(), null));
+        }
+        Violation incompatibility = contract.incompatibilityWith(event.get());
+        if (incompatibility != null) { // Its message already says how to fix the problem.
+            return Analysis.withoutVerdict(incompatibility, group, null);
+        }
+        return analyzeVerdict(group, contract, newest, event.get());
+    }
+
+    /** Finds out why the active contract rejects the event, and who can change that. */
+    private Analysis analyzeVerdict(Group group, ConsumerContract contract, Rejection newest, ValidEvent event) {
         List<Violation> violations = contract.verdict(event) instanceof Verdict.Rejected rejected
                 ? rejected.violations()
                 : List.of(newest.firstViolation());
@@ -124,16 +135,17 @@ class IncidentDiagnosis {
         boolean byProducer = List.of(Reason.MISSING_DATA_FIELD, Reason.INVALID_DATA_FIELD, Reason.MISSING_KEY)
                         .contains(why.reason())
                 && !byCondition
-                && !rejectionGroups.isProvider(cause.producer());
-        model.addAttribute("why", why).addAttribute("byProducer", byProducer).addAttribute("byCondition", byCondition);
-        comparison.describe(contract, event, violations, model);
-        if (why.reason() == Reason.DATA_VIOLATES_SCHEMA && !why.name().isEmpty()) {
-            model.addAttribute("schemaFile", why.name());
-        }
-        model.addAttribute("conditions", contract.partFor(event).when())
-                .addAttribute("newVersion", new NewVersionAdvice(contract, event));
-        contracts
+                && !rejectionGroups.isProvider(group.producer());
+        Fix fix = contracts
                 .findDeclaration(contract.id())
-                .ifPresent(declared -> model.addAttribute("fix", Fix.of(declared, event)));
+                .map(declared -> Fix.of(declared, event))
+                .orElse(null);
+        return new Analysis(
+                why,
+                byProducer,
+                byCondition,
+                comparison.compare(contract, event, violations),
+                new NewVersionAdvice(contract, event),
+                fix);
     }
 }

@@ -68,6 +68,10 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event) {
                 : "- { version: <unused number>, name: %s }".formatted(quote(version.asString()));
     }
 
+    public boolean hasConditions() {
+        return !contract.partFor(event).when().isEmpty();
+    }
+
     /** The current {@code when}, as a listener or a contract file writes it. */
     public String when(boolean isListener) {
         List<Condition> conditions = contract.partFor(event).when();

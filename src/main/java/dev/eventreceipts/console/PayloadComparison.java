@@ -20,13 +20,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
-import org.springframework.ui.Model;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
-/** Adds to an incident's page a comparison of a rejected payload with the last accepted one. */
+/** Compares a rejected payload with the last accepted one. */
 @Component
 class PayloadComparison {
 
@@ -43,10 +43,27 @@ class PayloadComparison {
         this.traffic = traffic;
     }
 
-    /** @param violations why the contract rejects the event */
-    void describe(ConsumerContract contract, ValidEvent event, List<Violation> violations, Model model) {
-        if (event.json().isMissingNode()) { // The data is absent, or is not JSON.
-            return;
+    /** @param accepted the receipt of the event that is compared; null if none of this type was accepted yet */
+    record Result(@Nullable StoredReceipt accepted, List<PayloadDiff.Line> lines) {
+
+        public List<PayloadDiff.Line> unfolded() {
+            return lines.subList(0, PayloadDiff.countUnfolded(lines));
+        }
+
+        public List<PayloadDiff.Line> folded() {
+            return lines.subList(PayloadDiff.countUnfolded(lines), lines.size());
+        }
+    }
+
+    /**
+     * Returns null if the event's data is absent, or is not JSON.
+     *
+     * @param violations why the contract rejects the event
+     */
+    @Nullable
+    Result compare(ConsumerContract contract, ValidEvent event, List<Violation> violations) {
+        if (event.json().isMissingNode()) {
+            return null;
         }
         StoredReceipt accepted = findLastAccepted(contract, event.type()).orElse(null);
         JsonNode before = MissingNode.getInstance();
@@ -62,9 +79,7 @@ class PayloadComparison {
                 .map(JsonPointer::compile)
                 .toList();
         var lines = new PayloadDiff(before, event.json(), reader.schemaVersion(), read, unreadable, violated).compare();
-        model.addAttribute("accepted", accepted)
-                .addAttribute("difference", lines)
-                .addAttribute("unfolded", PayloadDiff.countUnfolded(lines));
+        return new Result(accepted, lines);
     }
 
     /** Finds the receipt of the newest event of this type that the consumer has accepted and not filtered. */

@@ -74,7 +74,27 @@ class ProducerPages {
      */
     record Setup(@Nullable String name, String url, String source, FirstEvent firstEvent) {
 
-        public boolean isTopic() {
+        /** Whether the URL lacks its host, because that is unknown. */
+        public boolean isPath() {
+            return url.startsWith("/");
+        }
+
+        /** The URL for a command in a terminal. */
+        public String urlInCommand() {
+            return isPath() ? "https://$RECEIVER_HOST" + url : url;
+        }
+
+        /** Whether the URL has the console's host, although a configured producer may need another. */
+        public boolean mayNeedOtherHost() {
+            return name != null && !url.isEmpty() && !isPath();
+        }
+
+        /** Names the way of a producer that has no URL. */
+        public String describeTransport() {
+            return name + " sends through " + (isTopic() ? "Kafka" : "your application");
+        }
+
+        private boolean isTopic() {
             return firstEvent == FirstEvent.TOPIC;
         }
 

@@ -32,10 +32,7 @@ import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
-/**
- * Validates rejected inputs again, with the active contracts and the current configuration. Templates call it
- * {@code @rejectionDiagnosis}.
- */
+/** Validates rejected inputs again, with the active contracts and the current configuration. */
 @Component
 class RejectionDiagnosis {
 
@@ -78,7 +75,7 @@ class RejectionDiagnosis {
     }
 
     /** Whether the cause is gone, so that a replay would close the rejection. */
-    public boolean isFixed(Rejection rejection) {
+    boolean isFixed(Rejection rejection) {
         return dryRuns.tryReplay(List.of(withInput(rejection))).get(0).isFixed();
     }
 
@@ -115,7 +112,8 @@ class RejectionDiagnosis {
      * Describes the value that caused a violation, such as "time was 2026-12-24 18:36". The value is read from the
      * stored input, because a violation never quotes it. Returns null if no single value is at fault.
      */
-    public @Nullable String value(Rejection rejection, Violation why) {
+    @Nullable
+    String value(Rejection rejection, Violation why) {
         Rejection loaded = withInput(rejection);
         if (why.reason() == Reason.IDENTITY_CONFLICT) {
             return describeConflict(loaded);
@@ -186,7 +184,8 @@ class RejectionDiagnosis {
     }
 
     /** The event that was rejected; null if the input is not one valid event. */
-    public @Nullable ValidEvent readEvent(Rejection rejection) {
+    @Nullable
+    ValidEvent readEvent(Rejection rejection) {
         List<ReadResult.Item> events = validation.validate(rejection).events();
         return events.size() == 1 ? events.get(0).event() : null;
     }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.console;
 
+import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.replay.ReplayJob;
 import dev.eventreceipts.operations.replay.ReplayService;
@@ -39,7 +40,10 @@ class ReplayPage {
             @RequestParam(required = false) @Nullable Instant to,
             Model model) {
         Selection selection = Selection.ofPeriod(consumer, from, to);
-        return show(selection, model.addAttribute("preview", replays.preview(selection)));
+        model.addAttribute("preview", replays.preview(selection))
+                .addAttribute("filter", selection.events())
+                .addAttribute("contract", contractOf(selection));
+        return "replay";
     }
 
     @PostMapping
@@ -55,7 +59,9 @@ class ReplayPage {
     @GetMapping("/{id}")
     String progress(@PathVariable UUID id, Model model) {
         ReplayJob replay = replays.find(id).orElseThrow(() -> ProblemException.notFound("replay"));
-        return show(replay.selection(), model.addAttribute("replay", replay));
+        model.addAttribute("progress", new ReplayProgress(replay, contractOf(replay.selection()), null))
+                .addAttribute("filter", replay.selection().events());
+        return "replay";
     }
 
     /** Pauses, resumes or cancels the replay, and returns to the incident whose page had the button. */
@@ -68,14 +74,10 @@ class ReplayPage {
         return "redirect:" + (incident == null ? "/console/replay/" + id : IncidentPages.pathOf(incident));
     }
 
-    private String show(Selection selection, Model model) {
+    private @Nullable ConsumerContract contractOf(Selection selection) {
         EventFilter filter = selection.events();
-        if (filter != null) {
-            model.addAttribute("filter", filter)
-                    .addAttribute(
-                            "contract",
-                            contracts.freshIfAvailable().find(filter.consumer()).orElse(null));
-        }
-        return "replay";
+        return filter == null
+                ? null
+                : contracts.freshIfAvailable().find(filter.consumer()).orElse(null);
     }
 }

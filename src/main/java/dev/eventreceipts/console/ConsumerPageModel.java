@@ -1,0 +1,64 @@
+package dev.eventreceipts.console;
+
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.ledger.EventOutcome;
+import dev.eventreceipts.core.revision.Revision;
+import dev.eventreceipts.operations.message.Backlog;
+import dev.eventreceipts.operations.message.DecisionService;
+import dev.eventreceipts.outbound.outbox.OutboxMessage;
+import dev.eventreceipts.outbound.outbox.OutcomeCounts;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the page of a consumer shows.
+ *
+ * @param decided how many messages the operator's decision has just changed; null without a decision
+ * @param inBackground whether that decision goes on in the background
+ * @param list null if the page shows the summary by cause instead
+ * @param revisions the newest first
+ * @param active null if the consumer has ended
+ */
+record ConsumerPageModel(
+        String id,
+        BacklogView view,
+        @Nullable Integer decided,
+        boolean inBackground,
+        boolean isResending,
+        @Nullable MessageList list,
+        List<Revision> revisions,
+        @Nullable Active active) {
+
+    /** Whether the page reloads its backlog, because a resend or the operator's decision is still taking effect. */
+    public boolean isFollowed() {
+        Backlog backlog = view.backlog();
+        boolean hasEventsLeft =
+                inBackground ? !backlog.isEmpty() : backlog.counts().onTheWay().value() > 0;
+        return isResending || (decided != null && hasEventsLeft);
+    }
+
+    /** @param text the contract as YAML */
+    record Active(
+            ConsumerContract contract,
+            boolean isListener,
+            List<ConsumerPages.Part> parts,
+            String text,
+            StatusService.Status status) {}
+
+    /** The messages with one outcome, and optionally with one result of their last attempt. */
+    record MessageList(String outcome, @Nullable String result, List<OutboxMessage> messages, BacklogView view) {
+
+        public boolean isUnfinished() {
+            return OutcomeCounts.UNFINISHED.stream().map(EventOutcome::toString).anyMatch(outcome::equals);
+        }
+
+        public @Nullable String retryWarning() {
+            return buttons().isUncertain() && !messages.isEmpty() ? DecisionService.RETRY_WARNING : null;
+        }
+
+        public DecisionButtons buttons() {
+            return new DecisionButtons(
+                    outcome, "selected", "selected", view.hasTarget(), /* isMain= */ false, view.seenAt());
+        }
+    }
+}

@@ -1,0 +1,29 @@
+package dev.eventreceipts.console;
+
+import dev.eventreceipts.core.ledger.EventOutcome;
+import java.time.Instant;
+
+/**
+ * The buttons with which an operator decides about unfinished events.
+ *
+ * @param outcome the outcome of these events, such as {@code failed}
+ * @param what follows the verb on each button, such as "3 failed events"
+ * @param key makes the id of the reason's field unique in its page
+ * @param isMain whether a retry is the main action of the page
+ * @param seenAt the database's time when the page was read
+ */
+record DecisionButtons(String outcome, String what, Object key, boolean offersRetry, boolean isMain, Instant seenAt) {
+
+    public boolean isUncertain() {
+        return outcome.equals(EventOutcome.UNCERTAIN.toString());
+    }
+
+    /** Whether a retry is offered without a reason, because the events cannot have arrived. */
+    public boolean offersHarmlessRetry() {
+        return offersRetry && !isUncertain() && !outcome.equals(EventOutcome.PENDING.toString());
+    }
+
+    public boolean offersRetryWithReason() {
+        return offersRetry && isUncertain();
+    }
+}

@@ -1,0 +1,129 @@
+package dev.eventreceipts.console;
+
+import dev.eventreceipts.console.RejectionDiagnosis.Forecast;
+import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.cloudevent.Violation;
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.revision.Declaration;
+import dev.eventreceipts.operations.incident.RejectionGroupService.Group;
+import dev.eventreceipts.operations.search.RejectionFilter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Why a group of events was rejected, and what to do next. If a replay has just closed the last open rejection, there
+ * is neither a forecast nor steps.
+ *
+ * @param contract the active contract that concerns the events; null if there is none
+ * @param forecast what a replay would do; null unless the cause is fixed
+ * @param steps null if the cause is fixed
+ */
+record Diagnosis(
+        Group group,
+        @Nullable ConsumerContract contract,
+        @Nullable Forecast forecast,
+        @Nullable Steps steps) {
+
+    public IncidentCause cause() {
+        return IncidentCause.of(group);
+    }
+
+    public RejectionFilter filter() {
+        return cause().wholeIncident();
+    }
+
+    public boolean isFixed() {
+        return forecast != null;
+    }
+
+    /**
+     * Whether other settings would make the stored events acceptable. An event that was too large is not stored whole.
+     */
+    public boolean needsConfiguration() {
+        return group.fixedBy().isConfiguration() && !group.reasonType().isTooLarge();
+    }
+
+    public boolean needsOtherContract() {
+        return contract != null && !group.fixedBy().isConfiguration();
+    }
+
+    /**
+     * The steps that lead to a repair.
+     *
+     * @param value the value at fault in the newest event, such as "time was 2026-12-24 18:36"; null if there is none
+     * @param messageForProducer null unless the producer must correct the events
+     * @param isProvider whether the events are a provider's webhooks
+     * @param isSample whether the contract is the built-in one, which has no file
+     */
+    record Steps(
+            Rejection newest,
+            Analysis analysis,
+            @Nullable String value,
+            @Nullable String messageForProducer,
+            boolean isProvider,
+            boolean isSample) {}
+
+    /**
+     * What is wrong with the newest event, and who can change that.
+     *
+     * @param byCondition whether a condition in {@code when} lacks its value
+     * @param comparison null unless a contract has rejected JSON data
+     * @param newVersion null unless a contract has rejected the event
+     * @param fix null if no change of a consumer would help
+     */
+    record Analysis(
+            Violation why,
+            boolean byProducer,
+            boolean byCondition,
+            PayloadComparison.@Nullable Result comparison,
+            @Nullable NewVersionAdvice newVersion,
+            @Nullable Fix fix) {
+
+        /** The analysis of an event whose data no contract has read. */
+        static Analysis withoutVerdict(Violation why, Group group, @Nullable Fix fix) {
+            return new Analysis(why, group.fixedBy().isProducer(), /* byCondition= */ false, null, null, fix);
+        }
+
+        /** The JSON Schema that the event violates; null for other reasons. */
+        public @Nullable String schemaFile() {
+            boolean violatesSchema = newVersion != null && why.reason() == Reason.DATA_VIOLATES_SCHEMA;
+            return violatesSchema && !why.name().isEmpty() ? why.name() : null;
+        }
+
+        public boolean needsNewConsumer() {
+            return fix != null && fix.origin() == null;
+        }
+
+        public boolean needsChangedConsumer() {
+            return fix != null && fix.origin() != null && schemaFile() == null;
+        }
+
+        public boolean needsReplayAfterFix() {
+            return fix != null && !byProducer;
+        }
+
+        public boolean mayLackValueOfCondition() {
+            return why.reason().isMissingField() || byCondition;
+        }
+    }
+
+    /**
+     * Where a developer makes the rejected events acceptable. The page does not say which change is right, because only
+     * a person knows what a new field means.
+     *
+     * @param origin the file or the method to change; null if a new consumer is needed
+     * @param warning what the receiver cannot check; null if the contract covers everything
+     */
+    record Fix(
+            @Nullable String origin,
+            boolean isListener,
+            @Nullable String warning) {
+
+        static Fix of(Declaration declared, ValidEvent event) {
+            var part = declared.contract().partFor(event);
+            return new Fix(
+                    declared.originOf(part), declared.isListener(), part.readsBody() ? Declaration.BODY_WARNING : null);
+        }
+    }
+}

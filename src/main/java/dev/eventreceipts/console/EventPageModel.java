@@ -1,0 +1,225 @@
+package dev.eventreceipts.console;
+
+import dev.eventreceipts.core.cloudevent.EventSummary;
+import dev.eventreceipts.core.cloudevent.RecordPosition;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.ledger.StoredReceipt;
+import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.schema.JsonValues;
+import dev.eventreceipts.operations.message.DecisionService;
+import dev.eventreceipts.operations.search.EventHistoryService.History;
+import dev.eventreceipts.operations.search.EventRow;
+import dev.eventreceipts.outbound.outbox.OutboxMessage;
+import dev.eventreceipts.outbound.outbox.OutboxMessage.PastAttempt;
+import dev.eventreceipts.outbound.outbox.OutcomeCounts;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.StringUtils;
+
+/**
+ * What the page of an event shows, and which buttons it offers to an administrator.
+ *
+ * @param opened the rejection that the operator has opened; null on the page of a receipt
+ * @param outcomes one for each consumer, beginning with the one that the headline names
+ * @param seenAt the database's time before the messages were read
+ */
+record EventPageModel(
+        History history,
+        @Nullable Rejection opened,
+        Content content,
+        List<EventRow> outcomes,
+        List<ShownMessage> messages,
+        List<OpenRejection> openRejections,
+        List<EventHistoryPage.Step> timeline,
+        Instant seenAt) {
+
+    /** The page shows at most this many of the values that a consumer has read from the event. */
+    private static final int MAX_VALUES = 40;
+
+    public EventSummary event() {
+        return history.event().abbreviated();
+    }
+
+    public String headline() {
+        EventRow row = outcomes.get(0);
+        String consumer = Objects.requireNonNullElse(row.consumer(), "the receiver");
+        return switch (row.outcome()) {
+            case FAILED -> "Failed in " + consumer;
+            case UNCERTAIN -> "Uncertain whether it arrived at " + consumer;
+            case REJECTED -> "Rejected by " + consumer;
+            case RETRYING -> "Retrying in " + consumer;
+            case PENDING -> "Pending for " + consumer;
+            case DISMISSED -> "Dismissed for " + consumer;
+            case DELIVERED -> "Delivered to " + consumer;
+            case SUPERSEDED -> "Superseded by a newer event for " + consumer;
+            case RECORDED -> "Recorded for " + consumer;
+            case FILTERED -> "Filtered by " + consumer;
+            case UNHANDLED -> "No consumer subscribed to this type when it arrived";
+        };
+    }
+
+    /** The name of the producer, or else the event's source. */
+    public String sender() {
+        return Stream.of(outcomes.get(0).producer(), event().source())
+                .filter(StringUtils::hasLength)
+                .findFirst()
+                .orElse("an unknown source");
+    }
+
+    public List<EventRow> outcomesByConsumer() {
+        return outcomes.stream().sorted(EventRow.BY_CONSUMER).toList();
+    }
+
+    /** On the page of an open rejection, a second Dismiss button could be mistaken for the rejection's. */
+    public boolean offersDecisionAbout(ShownMessage shown) {
+        return !shown.message.outcome().isDelivered() && (opened == null || !opened.isOpen());
+    }
+
+    public String headingOf(ShownMessage shown) {
+        String result = shown.message.findLastFailure().map(PastAttempt::result).orElse("No failed attempt");
+        return messages.size() > 1
+                ? "%s, %s: %s".formatted(shown.message.consumer(), shown.message.outcome(), result)
+                : result;
+    }
+
+    public DecisionButtons buttonsFor(ShownMessage shown) {
+        OutboxMessage message = shown.message;
+        boolean isMain = shown.equals(messages.get(0));
+        return new DecisionButtons(message.outcome().toString(), "", message.id(), shown.canSend, isMain, seenAt);
+    }
+
+    /**
+     * Returns the values that each consumer has read from the event, by consumer and field name. Consumers without
+     * values are left out.
+     */
+    public Map<String, Map<String, String>> readValues() {
+        Map<String, Map<String, String>> byConsumer = new TreeMap<>();
+        for (StoredReceipt receipt : history.receipts()) {
+            JsonValues.parse(receipt.projection())
+                    .propertyStream()
+                    .limit(MAX_VALUES)
+                    .forEach(field -> byConsumer
+                            .computeIfAbsent(receipt.consumer(), consumer -> new LinkedHashMap<>())
+                            .put(
+                                    field.getKey(),
+                                    StringUtils.truncate(field.getValue().toString(), 300)));
+        }
+        return byConsumer;
+    }
+
+    public boolean hasAttributes() {
+        EventSummary event = history.event();
+        return Stream.of(event.id(), event.source(), event.type(), event.subject())
+                .anyMatch(Objects::nonNull);
+    }
+
+    public boolean mayErase() {
+        return content.hasPayload() && hasWholeIdentity();
+    }
+
+    public boolean linksToJson() {
+        return hasWholeIdentity() && TextFormatter.fitInLink(event().source(), event().id());
+    }
+
+    /** Whether the page has the event's source and id, and neither is abbreviated. */
+    private boolean hasWholeIdentity() {
+        EventSummary event = history.event();
+        return event.source() != null && event.id() != null && !event.hasLongIdentity();
+    }
+
+    /**
+     * The recorded event, or the rejected input.
+     *
+     * @param payload as HTML; empty if there is none, or it has been removed
+     * @param event null if the input is not one valid event
+     * @param downloadId the receipt by which the event can be downloaded; null if it cannot
+     * @param position null unless the input is a rejected Kafka record
+     */
+    record Content(
+            String payload,
+            @Nullable ValidEvent event,
+            @Nullable UUID downloadId,
+            @Nullable RecordPosition position) {
+
+        public boolean hasPayload() {
+            return StringUtils.hasText(payload);
+        }
+    }
+
+    /**
+     * One of the event's outbox messages.
+     *
+     * @param destination the listener method, URL or topic to which the message is sent
+     * @param canSend whether the event still has its data, and the consumer has a target
+     */
+    record ShownMessage(OutboxMessage message, String destination, boolean canSend, boolean isPaused) {
+
+        /** Explains why the message has not been sent, unless it waits for the time of its next attempt. */
+        public @Nullable String describeState() {
+            String paused = "It waits, because " + message.consumer() + " is paused.";
+            return switch (message.state()) {
+                case WAITING -> isPaused ? paused : "Another event with the same key goes first.";
+                case PENDING -> isPaused ? paused : null;
+                case SENDING -> "An attempt is running.";
+                case SUPERSEDED -> "It was not sent, because a newer event with the same key had been delivered.";
+                case FAILED, UNCERTAIN, CONFIRMED, DISMISSED ->
+                    canSend
+                            ? "It is not retried unless an administrator decides so."
+                            : "It cannot be retried, because its data has been removed or its consumer has no target.";
+            };
+        }
+
+        public @Nullable String retryWarning() {
+            return canSend && message.mayHaveArrived() ? DecisionService.RETRY_WARNING : null;
+        }
+
+        public boolean isUnfinished() {
+            return OutcomeCounts.UNFINISHED.contains(message.outcome());
+        }
+
+        /** Whether a message that was dismissed or superseded can still be retried. */
+        public boolean mayReopen() {
+            return canSend && !isUnfinished();
+        }
+
+        public boolean mayResend() {
+            return canSend && message.outcome().isDelivered();
+        }
+    }
+
+    /**
+     * One of the event's open rejections.
+     *
+     * @param isOpened whether the page shows the input of this rejection
+     * @param isLaterDelivery whether the input came when the event was already recorded
+     * @param value the value at fault, such as "time was 2026-12-24 18:36"; null if there is none
+     * @param isProvidersConflict whether a provider has used the id of a recorded event for other content
+     */
+    record OpenRejection(
+            Rejection rejection,
+            boolean isOpened,
+            boolean isLaterDelivery,
+            @Nullable String value,
+            boolean isProvidersConflict,
+            boolean mayReplay) {
+
+        public String heading() {
+            if (rejection.isUnhandled()) {
+                return "It is stored in case a consumer subscribes later";
+            }
+            if (!isLaterDelivery) {
+                return "Why %s rejected it".formatted(Objects.requireNonNullElse(rejection.consumer(), "the receiver"));
+            }
+            return isOpened
+                    ? "This later delivery with the same id was rejected"
+                    : "Another delivery with the same id was rejected";
+        }
+    }
+}
