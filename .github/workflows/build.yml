@@ -17,8 +17,8 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { name: core, java: 17, arguments: -Pcheck verify }
-          - { name: core, java: 25, arguments: verify }
+          - { name: verify, java: 17, arguments: -Pcheck verify }
+          - { name: verify, java: 25, arguments: verify }
           - { name: extended, java: 17, arguments: -Pextended verify }
           - { name: faults, java: 25, arguments: -Pfaults verify -Dit.groups=short }
           - { name: hosts, java: 17, arguments: -Phosts verify }
@@ -55,7 +55,7 @@ jobs:
       - run: .ci/run readme samples
 
   other-systems:
-    name: core on ${{ matrix.os }}
+    name: verify on ${{ matrix.os }}
     runs-on: ${{ matrix.os }}
     continue-on-error: true # until these jobs have been seen to pass
     timeout-minutes: 45

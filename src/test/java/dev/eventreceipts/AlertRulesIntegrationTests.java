@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** promtool checks the rules and the dashboard's queries. This test compares their metrics with a real receiver. */
+@Tag("slow")
 class AlertRulesIntegrationTests {
 
     @Test

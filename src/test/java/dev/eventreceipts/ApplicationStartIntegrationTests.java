@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
 /** What is open, and what is logged at startup, when settings are missing or wrong. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class ApplicationStartIntegrationTests {
 
     private static final String PAID = ReceiverClient.data(1, "paid");

@@ -9,6 +9,7 @@ import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** What happens to a ledger only rarely or slowly: a failed restore, a mistake in a script, and growth. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class FirstYearIntegrationTests {
 
     private static RunningReceiver running;

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -20,6 +21,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * Somebody else has changed the tables: a cleaner has emptied them, and a later release writes names that this one does
  * not know.
  */
+@Tag("slow")
 class ForeignRowsIntegrationTests {
 
     private static RunningReceiver running;

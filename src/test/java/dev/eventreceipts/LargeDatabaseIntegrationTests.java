@@ -49,6 +49,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** No request and no job scans a table that grows, and the answers are still right. */
+@Tag("slow")
 class LargeDatabaseIntegrationTests {
 
     /** A receiver on a database of its own, which its tests share. */

@@ -26,10 +26,12 @@ import org.hibernate.event.spi.PostLoadEventListener;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Large events are admitted one at a time, so everything that reads them later must load them one at a time too. */
+@Tag("slow")
 class PayloadLimitIntegrationTests {
 
     private static final int EVENTS = 3;

@@ -33,6 +33,7 @@ import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.TestPropertySource;
 
 /** Whatever producers and operators send, what is loaded and shown stays small. On both databases. */
+@Tag("slow")
 class ResponseSizeIntegrationTests {
 
     @Nested

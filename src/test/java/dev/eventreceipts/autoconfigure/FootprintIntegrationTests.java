@@ -12,6 +12,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.springframework.scheduling.config.ScheduledTaskHolder;
 
 /** What the receiver needs of an application with two listeners and a pool of HikariCP's default size. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class FootprintIntegrationTests {
 
     private static RunningReceiver receiver;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -16,6 +17,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * Spring Boot's DevTools loads the library once, and the application's classes in a new class loader for each start.
  * DevTools disables itself under JUnit, so this test does the same by hand.
  */
+@Tag("slow")
 class RestartIntegrationTests {
 
     private static final String SHOP = "dev.eventreceipts.autoconfigure.RestartedShop";

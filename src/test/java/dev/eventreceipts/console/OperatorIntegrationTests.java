@@ -29,6 +29,7 @@ import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -36,6 +37,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Unusual texts, failing audit entries and stale pages, through the API and the console. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class OperatorIntegrationTests {
 
     private static final String CONTRACT = """

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** The parts of a failover that need no standby. {@link DnsFailoverFaultTests} has the whole. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class ManagedDatabaseIntegrationTests {
 
     private final String url = PostgresServer.newDatabase();

@@ -29,6 +29,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -41,6 +42,7 @@ import org.springframework.test.util.ReflectionTestUtils;
  * ledger's writers reach the database through the proxy, so it sees no background statements.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class MixedTrafficIntegrationTests {
 
     private static final String RECORDER = "dev.eventreceipts.core.ledger.ReceiptRecorderImpl";

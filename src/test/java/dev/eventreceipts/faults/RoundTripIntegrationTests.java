@@ -29,6 +29,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,6 +43,7 @@ import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
  * How many round trips a listener needs, and what follows if the one that commits a lease fails. Only the threads of
  * workers and listeners reach the database through the proxy, so it sees no background statements.
  */
+@Tag("slow")
 class RoundTripIntegrationTests {
 
     private static final String LEASE = "set state = 'sending'";

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
  * Does random things to a receiver, and checks the promise after each. {@code -Dpromise.seed} repeats a run, and
  * {@code -Dpromise.steps} changes its length.
  */
+@Tag("slow")
 class PromiseIntegrationTests {
 
     private static final int STEPS = Integer.getInteger("promise.steps", 100);

@@ -19,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.OffsetDateTime;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -47,6 +48,7 @@ import org.springframework.test.context.jdbc.Sql;
             "event-receipts.producers.catalog.sources=urn:acme:catalog",
             "event-receipts.producers.catalog.tokens=${CATALOG_TOKEN_SHA256}"
         })
+@Tag("slow")
 class GuideExamplesIntegrationTests {
 
     @Autowired

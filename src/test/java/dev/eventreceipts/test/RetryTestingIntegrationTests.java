@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -44,6 +45,7 @@ import org.springframework.transaction.annotation.Transactional;
             "spring.jpa.open-in-view=false",
             "event-receipts.producers.stripe.secrets=${STRIPE_WEBHOOK_SECRET}"
         })
+@Tag("slow")
 class RetryTestingIntegrationTests {
 
     private static final Set<String> tickets = ConcurrentHashMap.newKeySet();

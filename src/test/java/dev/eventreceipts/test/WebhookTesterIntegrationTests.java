@@ -24,6 +24,7 @@ import java.net.URI;
 import java.util.List;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.assertj.core.api.ThrowableAssertAlternative;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,6 +45,7 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 @SpringBootTest(
         classes = WebhookTesterIntegrationTests.Application.class,
         properties = {"spring.config.name=tested-application", "spring.jpa.open-in-view=false"})
+@Tag("slow")
 class WebhookTesterIntegrationTests {
 
     @Autowired

@@ -35,7 +35,6 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.context.support.TestPropertySourceUtils;
 
 /** One receiver whose operator has configured the connections, and changes the database and the contracts. */
-@Tag("core")
 class DatabaseIntegrationTests {
 
     private static final String READINESS = "/actuator/health/readiness";

@@ -11,13 +11,11 @@ import dev.eventreceipts.fixtures.RunningReceiver;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a second delivery of an id gets, also after the contract or the settings have changed. */
-@Tag("core")
 class DuplicateRuleIntegrationTests {
 
     private static final String FIRST = "{'sku':'a','amount':10,'attempt':1}";

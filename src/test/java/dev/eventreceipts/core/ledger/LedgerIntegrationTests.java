@@ -70,7 +70,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-@Tag("core")
 class LedgerIntegrationTests {
 
     @Nested

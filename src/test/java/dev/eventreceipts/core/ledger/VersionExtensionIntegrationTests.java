@@ -11,9 +11,11 @@ import dev.eventreceipts.fixtures.RunningReceiver;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two instances on one database, before and after {@code schema-version.extension} was set to {@code dataversion}. */
+@Tag("slow")
 class VersionExtensionIntegrationTests {
 
     private static final ContractDirectory CONTRACTS = new ContractDirectory();

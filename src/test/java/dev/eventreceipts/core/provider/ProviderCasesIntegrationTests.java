@@ -19,10 +19,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Sends the cases of each {@link ProviderFile} to a listener that wants only the latest event of each subject. */
+@Tag("slow")
 class ProviderCasesIntegrationTests {
 
     private static final String HOST = "https://hooks.example";

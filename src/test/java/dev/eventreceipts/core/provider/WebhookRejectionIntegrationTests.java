@@ -11,6 +11,7 @@ import dev.eventreceipts.outbound.listener.StripeEvents;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +19,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import tools.jackson.databind.JsonNode;
 
 /** What is stored of a rejected webhook, and how an operator repairs it. */
+@Tag("slow")
 class WebhookRejectionIntegrationTests extends AbstractWebhookIntegrationTests {
 
     @Test

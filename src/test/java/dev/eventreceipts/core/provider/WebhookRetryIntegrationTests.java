@@ -28,13 +28,11 @@ import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which webhooks with a known id are duplicates. The consumer reads no field. */
-@Tag("core")
 class WebhookRetryIntegrationTests {
 
     private static final String RECORDED = "200 effect-recorded";

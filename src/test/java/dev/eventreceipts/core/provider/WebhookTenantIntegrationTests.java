@@ -10,12 +10,14 @@ import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 
 /** Webhooks of producers that have a secret for each tenant. */
+@Tag("slow")
 class WebhookTenantIntegrationTests extends AbstractWebhookIntegrationTests {
 
     @Test

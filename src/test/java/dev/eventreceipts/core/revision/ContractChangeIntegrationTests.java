@@ -15,6 +15,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Contract files change while the receiver runs; producers and operators see it over HTTP. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class ContractChangeIntegrationTests {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -35,6 +35,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The table of what producers send, and the answers that come from it, on both databases. */
+@Tag("slow")
 class TrafficIntegrationTests {
 
     @Nested

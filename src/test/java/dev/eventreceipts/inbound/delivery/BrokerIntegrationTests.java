@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Deliveries from brokers, which cannot correct an event, and which never retry some errors. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class BrokerIntegrationTests {
 
     private static final String TOKEN = "token-of-the-sidecar";

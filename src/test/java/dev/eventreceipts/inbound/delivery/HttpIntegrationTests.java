@@ -25,7 +25,6 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 
 /** What HTTP alone decides: headers, sizes, protocol versions, proxies. */
 @OnH2
-@Tag("core")
 class HttpIntegrationTests {
 
     @LocalServerPort

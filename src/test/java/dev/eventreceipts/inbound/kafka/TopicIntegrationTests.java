@@ -66,7 +66,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.JsonNode;
 
 /** Events that come from a Kafka topic, and go on to another. The CloudEvents SDK writes and reads the records. */
-@Tag("core")
 class TopicIntegrationTests {
 
     private static final String SOURCE = "urn:checkout:shop:1";

@@ -37,6 +37,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Topics that cannot be read, or must not be read, and records that are gone. Each test has its own topics. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class TopicProblemIntegrationTests {
 
     private static EmbeddedKafkaKraftBroker broker;

@@ -45,6 +45,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** GitHub's missed events come back by themselves. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class RedeliveryIntegrationTests {
 
     private static final String SOURCE = "urn:webhook:github";

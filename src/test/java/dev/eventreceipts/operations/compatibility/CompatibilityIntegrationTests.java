@@ -21,6 +21,7 @@ import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.TestPropertySource;
 
 /** A producer has renamed a field in schema version 3, and a contract is to follow. */
+@Tag("slow")
 class CompatibilityIntegrationTests {
 
     @Nested

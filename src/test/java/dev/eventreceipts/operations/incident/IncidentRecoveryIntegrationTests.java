@@ -36,6 +36,7 @@ import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ import tools.jackson.databind.json.JsonMapper;
  * exactly once. The test changes the database only to let time pass.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class IncidentRecoveryIntegrationTests {
 
     private static final String STRIPE_SECRET = "whsec_made-up-secret-of-the-endpoint";

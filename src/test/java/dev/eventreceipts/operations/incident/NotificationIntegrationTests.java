@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +51,7 @@ import tools.jackson.databind.json.JsonMapper;
  * gets deliveries. The tests let time pass by changing stored times.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class NotificationIntegrationTests {
 
     private static final String TOKEN = "a-token-that-gitlab-sends-4711";

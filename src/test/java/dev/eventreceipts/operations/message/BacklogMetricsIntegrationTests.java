@@ -11,7 +11,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** What the periodic checks of the backlogs read from the outbox. */
-@Tag("core")
 @OnPostgres
 class BacklogMetricsIntegrationTests {
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Dismissals of one or many rejections. */
+@Tag("slow")
 class DismissalIntegrationTests {
 
     @Nested

@@ -23,7 +23,6 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import tools.jackson.databind.JsonNode;
 
 /** Replays of stored events for a new consumer, and for one whose contract has changed. */
-@Tag("core")
 class EventReplayIntegrationTests {
 
     @Nested

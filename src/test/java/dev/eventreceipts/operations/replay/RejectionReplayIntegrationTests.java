@@ -16,7 +16,6 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Replays of single rejections. */
-@Tag("core")
 class RejectionReplayIntegrationTests {
 
     @Nested

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which later deliveries resolve a rejection without a replay. */
+@Tag("slow")
 class RejectionResolverIntegrationTests {
 
     @Nested

@@ -11,9 +11,11 @@ import dev.eventreceipts.fixtures.RunningReceiver;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The stored inputs of a producer that is no longer in the settings. */
+@Tag("slow")
 class RemovedProducerIntegrationTests {
 
     private final String database = PostgresServer.newDatabase();

@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -31,6 +32,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * A replay can meet a receipt whose data retention has removed, because a rejection or another consumer still has the
  * event. A message about that receipt could never be sent, and would block its key.
  */
+@Tag("slow")
 class ReplayAfterRetentionIntegrationTests {
 
     private static final ContractDirectory contracts = new ContractDirectory();

@@ -34,7 +34,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Replays that run as background jobs: their selection, order, progress and failures. */
-@Tag("core")
 class ReplayJobIntegrationTests {
 
     /** The events name no version. The target gets one event at a time. */

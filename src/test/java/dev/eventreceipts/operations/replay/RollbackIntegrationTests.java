@@ -43,6 +43,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import tools.jackson.databind.JsonNode;
 
 /** A release removes a consumer or narrows its contract by mistake. No event of that time may get lost. */
+@Tag("slow")
 class RollbackIntegrationTests {
 
     @Nested

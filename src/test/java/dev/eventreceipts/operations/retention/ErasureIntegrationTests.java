@@ -44,6 +44,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /** After an erasure, a dump of the database does not contain the erased texts, and a retry is a duplicate. */
+@Tag("slow")
 class ErasureIntegrationTests {
 
     private static final Map<String, String> BATCH = Map.of("Content-Type", "application/cloudevents-batch+json");

@@ -18,11 +18,13 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code GET /receipts/{id}/event} returns what the producer has sent, in a form that it can send again. */
+@Tag("slow")
 class EventDownloadIntegrationTests {
 
     private static final String STRUCTURED = "application/cloudevents+json";

@@ -31,7 +31,6 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** What operators can ask, with two consumers, on both databases. */
-@Tag("core")
 class QueryIntegrationTests {
 
     @Nested

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
@@ -21,6 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Tries each component of {@link ReceiptFilter}, so that a new filter cannot be ignored by one of the two lists. */
 @OnPostgres
+@Tag("slow")
 class ReceiptFilterIntegrationTests {
 
     @LocalServerPort

@@ -21,6 +21,7 @@ import org.htmlunit.html.HtmlForm;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** The endpoints, the console and the log agree in what a filter selects, and in what they say about a rejection. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class SameAnswerIntegrationTests {
 
     private static final String CONTRACT = """

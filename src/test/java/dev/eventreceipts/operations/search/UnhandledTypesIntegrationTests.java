@@ -40,6 +40,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A provider sends many types that no consumer subscribes to, and a few that a consumer rejects. */
+@Tag("slow")
 class UnhandledTypesIntegrationTests {
 
     @Nested

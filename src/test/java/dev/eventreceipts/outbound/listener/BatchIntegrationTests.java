@@ -54,7 +54,6 @@ import org.springframework.util.function.ThrowingConsumer;
  * A listener that takes lists of up to four events. An event's name, such as {@code a1}, begins with its ordering key.
  */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("core")
 class BatchIntegrationTests {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(4);

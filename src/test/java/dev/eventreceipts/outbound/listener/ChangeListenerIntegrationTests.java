@@ -31,12 +31,14 @@ import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** The recipes of the manual's page "Change a listener". */
+@Tag("slow")
 class ChangeListenerIntegrationTests {
 
     private static final List<String> LISTENERS = List.of("single", "list", "strict");

@@ -15,11 +15,13 @@ import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.stream.IntStream;
 import org.htmlunit.WebClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Stripe renames a value that only a listener's condition looks at. Of 60 orders, the first 50 are paid. */
+@Tag("slow")
 class ConditionChangeIntegrationTests {
 
     private static final String TYPE = "checkout.session.completed";

@@ -11,11 +11,13 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
 
 /** What listeners cost while they have no events. Each transaction, or statement outside one, borrows a connection. */
+@Tag("slow")
 class IdleIntegrationTests {
 
     private static final List<String> BORROWING_THREADS = new CopyOnWriteArrayList<>();

@@ -18,6 +18,7 @@ import org.awaitility.core.ConditionFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** What surrounds the call of a listener: its thread, the interceptor, the log, and retries after a deployment. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class ListenerCallIntegrationTests {
 
     private static final ThreadLocal<String> TENANT = new ThreadLocal<>();

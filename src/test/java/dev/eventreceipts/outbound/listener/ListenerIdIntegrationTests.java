@@ -16,6 +16,7 @@ import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -25,6 +26,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** A changed id fails startup, and the manual's way to change it handles each event once. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class ListenerIdIntegrationTests {
 
     private static final String TYPE = "customer.subscription.updated";

@@ -27,7 +27,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -71,7 +70,6 @@ import tools.jackson.databind.JsonNode;
             "book.timeout=20s"
         })
 @DirtiesContext
-@Tag("core")
 class ListenerIntegrationTests {
 
     @Autowired

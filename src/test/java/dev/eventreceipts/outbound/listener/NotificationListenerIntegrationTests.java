@@ -6,8 +6,10 @@ import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.fixtures.OnH2;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class NotificationListenerIntegrationTests {
 
     private static final CompletableFuture<Incident> notified = new CompletableFuture<>();

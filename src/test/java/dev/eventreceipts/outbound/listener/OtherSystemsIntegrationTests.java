@@ -35,6 +35,7 @@ import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Pausing, waiting, giving up, and listeners without a transaction. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class OtherSystemsIntegrationTests {
 
     private static final List<String> calls = new CopyOnWriteArrayList<>();

@@ -26,6 +26,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +42,7 @@ import tools.jackson.databind.JsonNode;
  * Plain JSON as Spring Kafka's serializer writes it. An old release runs first, and the tests share its successor. The
  * producers {@code queue} and {@code till} use {@link EventReceipts#receive}. The others have a topic of their name.
  */
+@Tag("slow")
 class PlainJsonIntegrationTests {
 
     private static final String PAID = "com.acme.ShopEvents$Paid";

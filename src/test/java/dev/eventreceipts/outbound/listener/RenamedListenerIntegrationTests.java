@@ -10,6 +10,7 @@ import dev.eventreceipts.fixtures.PostgresServer;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import org.htmlunit.WebClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -17,6 +18,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Startup cannot notice that a listener's id and method were renamed together, so a replay would repeat its work. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class RenamedListenerIntegrationTests {
 
     private static final String UPDATED = "customer.subscription.updated";

@@ -24,11 +24,13 @@ import org.awaitility.core.ThrowingRunnable;
 import org.htmlunit.WebClient;
 import org.htmlunit.html.DomNode;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 import tools.jackson.databind.JsonNode;
 
 /** The life of one event type in an application on two instances, which are replaced one at a time. */
+@Tag("slow")
 class SchemaEvolutionIntegrationTests {
 
     private static final String TYPE = "com.acme.counted";

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** What a listener that is slow, or never returns, does to its other events, to other listeners and to the probes. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class SlowListenerIntegrationTests {
 
     private static final String SHORT_TIMEOUT = "slow.timeout=1s";

@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import org.htmlunit.WebClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -29,6 +30,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** An upgrade of Stripe's API version, during which two endpoints get a copy of each event. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class StripeUpgradeIntegrationTests {
 
     private static final String OLD = "2001-01-01.old";

@@ -10,6 +10,7 @@ import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.fixtures.PostgresServer;
 import java.security.GeneralSecurityException;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.util.ObjectUtils;
 
 /** An application with Kafka's transactions, whose manager cannot confirm a message. */
+@Tag("slow")
 class TransactionManagerIntegrationTests {
 
     private static final String[] KAFKA = {

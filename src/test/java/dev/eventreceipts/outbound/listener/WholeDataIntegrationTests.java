@@ -17,11 +17,13 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
 /** What is a duplicate for a consumer that declares no fields or takes the body. */
+@Tag("slow")
 class WholeDataIntegrationTests {
 
     private static Deployment withoutCode;

@@ -34,7 +34,6 @@ import org.springframework.test.util.ReflectionTestUtils;
 import org.springframework.web.context.request.RequestContextHolder;
 
 /** How operators find messages, and retry, resend, confirm or dismiss them. */
-@Tag("core")
 class DecisionIntegrationTests {
 
     @Nested

@@ -30,7 +30,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 
 /** How handlers get their events: exactly once, even if they fail, hang or are lost with their instance. */
-@Tag("core")
 class HandlerIntegrationTests {
 
     @Nested

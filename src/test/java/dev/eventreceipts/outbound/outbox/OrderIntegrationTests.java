@@ -53,7 +53,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 import tools.jackson.databind.JsonNode;
 
 /** Order by key, as a URL sees it. The tests answer each request by hand, and each has a key of its own. */
-@Tag("core")
 class OrderIntegrationTests {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Value;
 
 /** What the console shows about messages, and the decisions that operators make there. */
+@Tag("slow")
 class OutboxConsoleIntegrationTests {
 
     @Nested

@@ -30,6 +30,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import tools.jackson.databind.JsonNode;
 
 /** The team's own code fails. An operator sees why, under one name for each outcome, and retries. */
+@Tag("slow")
 class RepairIntegrationTests {
 
     @Nested

@@ -29,6 +29,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
  * target, so only the tests run rounds.
  */
 @Tag("plan")
+@Tag("slow")
 class RoundPlanIntegrationTests {
 
     private static final String CONSUMER = "billing@1";

@@ -19,7 +19,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 
 /** Where messages go after the target of their consumer was added or removed. */
-@Tag("core")
 class RoutingIntegrationTests {
 
     @Nested

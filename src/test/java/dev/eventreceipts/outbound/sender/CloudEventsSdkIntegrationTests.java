@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.web.client.RestClient;
 
 /** The CloudEvents SDK for Java sends events in both modes, and reads what the targets get. */
+@Tag("slow")
 class CloudEventsSdkIntegrationTests {
 
     private static final Map<String, CloudEvent> delivered = new ConcurrentHashMap<>();

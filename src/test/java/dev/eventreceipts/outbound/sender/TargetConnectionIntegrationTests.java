@@ -31,6 +31,7 @@ import javax.net.ssl.SSLSocket;
 import org.apache.hc.core5.ssl.SSLContexts;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** How requests reach a URL. The receiver has a JVM of its own, for its system properties and host names. */
+@Tag("slow")
 class TargetConnectionIntegrationTests {
 
     private static final String OK = "HTTP/1.1 200 OK\r\n";

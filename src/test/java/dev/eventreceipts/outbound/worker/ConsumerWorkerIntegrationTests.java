@@ -23,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,6 +36,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * <p>The old instance's URLs do what an event's subject says: {@code down} is answered with 503, and {@code held} waits
  * until the test releases the consumer. The new instance's targets accept every event.
  */
+@Tag("slow")
 class ConsumerWorkerIntegrationTests {
 
     /** An event that a target has got. */

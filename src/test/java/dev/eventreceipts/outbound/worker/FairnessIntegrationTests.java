@@ -12,11 +12,13 @@ import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.outbound.outbox.PauseService;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** A quick listener's queue is refilled before it is empty, so it would never stop by itself during a backlog. */
+@Tag("slow")
 class FairnessIntegrationTests {
 
     private static final int BACKLOG = 400;

@@ -23,6 +23,7 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -40,6 +41,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** No lock outlives an instance that is frozen or cut off, and the other instances wait for it without harm. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class LockIntegrationTests {
 
     private static final String LIMIT = "select current_setting('idle_in_transaction_session_timeout')";

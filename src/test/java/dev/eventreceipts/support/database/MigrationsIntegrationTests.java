@@ -38,7 +38,6 @@ import org.springframework.mock.env.MockEnvironment;
 
 /** A made-up next version migrates a PostgreSQL database that this version uses. */
 @ExtendWith(OutputCaptureExtension.class)
-@Tag("core")
 class MigrationsIntegrationTests {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(1);

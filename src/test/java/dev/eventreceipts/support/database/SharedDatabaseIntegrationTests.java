@@ -29,6 +29,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -48,6 +49,7 @@ import org.springframework.transaction.support.TransactionTemplate;
  * The receiver in a database that is set up for others: transactions are serializable by default, read-only ones go to
  * a replica that lags, and the receiver's user has only the privileges that the manual names.
  */
+@Tag("slow")
 class SharedDatabaseIntegrationTests {
 
     private static final String LEVEL = "select current_setting('transaction_isolation')";

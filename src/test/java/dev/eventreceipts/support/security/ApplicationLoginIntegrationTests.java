@@ -18,6 +18,7 @@ import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -49,6 +50,7 @@ import org.springframework.web.servlet.function.ServerResponse;
 
 /** An application with its own form for the login, CSRF tokens, rules and Spring Session. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class ApplicationLoginIntegrationTests {
 
     private static final String PATH = "/event-receipts";

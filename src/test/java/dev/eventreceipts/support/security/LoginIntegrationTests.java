@@ -26,6 +26,7 @@ import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import org.springframework.security.crypto.bcrypt.BCrypt;
 
 /** Two instances on one PostgreSQL behind round robin, with passwords and with single sign-on. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("slow")
 class LoginIntegrationTests {
 
     private static final String SECURED = "--spring.config.additional-location=classpath:secured.yaml";

@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +46,7 @@ import tools.jackson.databind.node.ObjectNode;
             "server.request.header.forwarded.strategy=framework",
             "server.request.header.forwarded.use-prefix=true"
         })
+@Tag("slow")
 class ApiIntegrationTests {
 
     private static final SchemaRegistry SCHEMAS = SchemaRegistry.withDialect(
