@@ -1,4 +1,4 @@
-// Prints each of GitHub's example payloads with Ajv's verdict, for GitHubSchemasTests. Run it with .ci/run github.
+// Prints each of GitHub's example payloads with Ajv's verdict, for SchemaGitHubTests. Run it with .ci/run github.
 const Ajv = require('ajv');
 const addFormats = require('ajv-formats');
 const events = require('@octokit/webhooks-examples');

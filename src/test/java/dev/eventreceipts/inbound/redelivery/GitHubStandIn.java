@@ -31,8 +31,7 @@ import tools.jackson.databind.node.ArrayNode;
 
 /**
  * One webhook at GitHub. It sends signed events to a receiver, never retries, and has the REST API that lists and
- * redelivers them. {@link GitHubDescriptionTests} validates that API, and {@link RedeliveryChecks} runs a check at
- * once.
+ * redelivers them. {@link RedeliveryGitHubTests} validates that API, and {@link RedeliveryChecks} runs a check at once.
  */
 public final class GitHubStandIn implements AutoCloseable {
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the executable jars of {@code src/it/crowded}, with and without the library. {@code -Phosts} builds them. */
-class HostTests {
+class CrowdedHostTests {
 
     private static final Path HOSTS = Project.file("target/hosts/it");
     private static final Path JAR = PackagedReceiver.jar(HOSTS.resolve("crowded-with-receiver/target"));

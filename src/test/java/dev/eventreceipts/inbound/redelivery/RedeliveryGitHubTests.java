@@ -29,7 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
  * package {@code @octokit/openapi}. {@code .ci/run} gets the package and runs this test. For these operations, the
  * description has neither response headers nor the statuses 401, 403, 404 and 429.
  */
-class GitHubDescriptionTests {
+class RedeliveryGitHubTests {
 
     private static final JsonMapper JSON = JsonMapper.shared();
     private static final AntPathMatcher PATHS = new AntPathMatcher();
@@ -62,7 +62,7 @@ class GitHubDescriptionTests {
             assertThat(github.exchanges())
                     .extracting(exchange -> exchange.response().status())
                     .containsExactly(200, 200, 202, 200, 400, 422);
-            github.exchanges().forEach(GitHubDescriptionTests::validate);
+            github.exchanges().forEach(RedeliveryGitHubTests::validate);
         }
     }
 

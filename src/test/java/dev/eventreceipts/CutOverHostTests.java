@@ -33,7 +33,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
  * Follows {@code stripe.md} with the versions of {@code src/examples/stripe} on one database. {@code -Phosts} builds
  * it.
  */
-class CutOverTests {
+class CutOverHostTests {
 
     private static final String SECRET = "whsec_8Jq2vXn4Lr7TzKd1Wm5Yb9Hc3Fp6Gs0A";
     private static final String UNFINISHED = "select count(*) from event_receipts_outbox where state <> 'confirmed'";

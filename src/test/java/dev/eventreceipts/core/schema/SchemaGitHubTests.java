@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
  * Validates GitHub's examples against the npm package {@code @octokit/webhooks-schemas}: against the whole schema, and
  * against the part for their event. {@code .ci/run} gets the packages, asks Ajv for its verdicts, and runs this test.
  */
-class GitHubSchemasTests {
+class SchemaGitHubTests {
 
     @Test
     void examplesGetTheSameVerdictsAsFromAjv() throws IOException {

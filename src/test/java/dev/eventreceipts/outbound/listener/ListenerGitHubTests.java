@@ -32,14 +32,14 @@ import tools.jackson.databind.json.JsonMapper;
  * {@code .ci/run} gets the package and runs this test.
  */
 @SpringBootTest(
-        classes = GitHubExamplesTests.Application.class,
+        classes = ListenerGitHubTests.Application.class,
         properties = {
             "spring.config.name=tested-application",
             "spring.jpa.open-in-view=false",
             "event-receipts.producers.phones.tenants=false",
             "event-receipts.producers.phones.secrets=made-up-secret"
         })
-class GitHubExamplesTests {
+class ListenerGitHubTests {
 
     /** The events that have a listener of their own, whose id is the event's name. */
     private static final Set<String> WITH_OWN_RECORD =
