@@ -12,7 +12,7 @@ jobs:
   test:
     name: ${{ matrix.name }} on Java ${{ matrix.java }}
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 70 # the limit for a slow stage of .ci/run, such as h2 and large
     strategy:
       fail-fast: false
       matrix:
@@ -20,6 +20,8 @@ jobs:
           - { name: verify, java: 17, arguments: -Pcheck verify }
           - { name: verify, java: 25, arguments: verify }
           - { name: extended, java: 17, arguments: -Pextended verify }
+          - { name: h2, java: 17, arguments: verify -DskipUnitTests -Dit.groups=h2 }
+          - { name: large, java: 17, arguments: verify -DskipUnitTests -Dit.groups=large }
           - { name: faults, java: 25, arguments: -Pfaults verify -Dit.groups=short }
           - { name: hosts, java: 17, arguments: -Phosts verify }
           - { name: browser, java: 17, arguments: "test -Dtest='*BrowserTests'" }
