@@ -2,6 +2,7 @@ package dev.eventreceipts.bench;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.eventreceipts.bench.Contender.Burst;
 import dev.eventreceipts.fixtures.PackagedReceiver;
 import java.io.IOException;
 import java.net.Socket;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import org.springframework.util.FileSystemUtils;
 
@@ -55,20 +57,31 @@ final class Benchmark {
 
     private static final String LIBRARY_PATH = "/event-receipts/webhooks/stripe";
 
+    private static final List<Column> COLUMNS = List.of(
+            new Column("answers/s", Burst::answersPerSecond),
+            new Column("rows/s", Burst::rowsPerSecond),
+            new Column("statements", Burst::statements),
+            new Column("own µs", Burst::ownMicros),
+            new Column("database µs", Burst::databaseMicros),
+            new Column("JIT %", Burst::percentOfJit),
+            new Column("bytes", Burst::bytes));
+
     private final Databases databases;
     private final List<ProcessHandle> processes = new ArrayList<>();
     private final List<Line> lines = new ArrayList<>();
     private final Map<Contender, Contender.EventSender> senders = new LinkedHashMap<>();
 
+    private record Column(String title, ToDoubleFunction<Burst> figure) {}
+
     /** One line of the result. */
     private record Line(
             String name,
-            Callable<double[]> burst,
+            Callable<Burst> burst,
             Callable<List<Double>> latencies,
-            List<double[]> bursts,
+            List<Burst> bursts,
             List<Double> millis) {
 
-        Line(String name, Callable<double[]> burst, Callable<List<Double>> latencies) {
+        Line(String name, Callable<Burst> burst, Callable<List<Double>> latencies) {
             this(name, burst, latencies, new ArrayList<>(), new ArrayList<>());
         }
 
@@ -80,8 +93,8 @@ final class Benchmark {
         }
 
         void measure() throws Exception {
-            double[] figures = burst.call();
-            System.out.printf("%s: %,.0f rows a second%n", name, figures[1]);
+            Burst figures = burst.call();
+            System.out.printf("%s: %,.0f rows a second%n", name, figures.rowsPerSecond());
             bursts.add(figures);
             millis.addAll(latencies.call());
         }
@@ -93,8 +106,8 @@ final class Benchmark {
         void print() {
             double[] sorted = millis.stream().mapToDouble(each -> each).sorted().toArray();
             System.out.printf("%-28s", name);
-            for (int figure = 0; figure < bursts.get(0).length; figure++) {
-                System.out.printf("%,12.1f", median(bursts, figure));
+            for (Column column : COLUMNS) {
+                System.out.printf("%,12.1f", median(bursts, column.figure()));
             }
             if (sorted.length > 0) {
                 System.out.printf("%12.1f%12.1f", sorted[sorted.length / 2], sorted[sorted.length * 99 / 100]);
@@ -158,7 +171,7 @@ final class Benchmark {
             Collections.rotate(turns, 1);
         }
         System.out.printf("%nJava %s, medians of %d rounds, %s%n%28s", Runtime.version(), ROUNDS, heading, "");
-        Stream.concat(Contender.FIGURES.stream(), Stream.of("p50 ms", "p99 ms"))
+        Stream.concat(COLUMNS.stream().map(Column::title), Stream.of("p50 ms", "p99 ms"))
                 .forEach(title -> System.out.printf("%12s", title));
         System.out.println();
         table.forEach(Line::print);
@@ -270,7 +283,7 @@ final class Benchmark {
         databases.jdbc(name).sql(Contender.TABLE).update();
     }
 
-    static double median(List<double[]> rounds, int figure) {
-        return rounds.stream().mapToDouble(figures -> figures[figure]).sorted().toArray()[rounds.size() / 2];
+    static <T> double median(List<T> rounds, ToDoubleFunction<T> figure) {
+        return rounds.stream().mapToDouble(figure).sorted().toArray()[rounds.size() / 2];
     }
 }

@@ -6,6 +6,7 @@ import dev.eventreceipts.fixtures.ReceiverClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -19,6 +20,9 @@ final class SizeBenchmark {
     private static final Duration WARM_UP = Duration.ofSeconds(Integer.getInteger("bench.warm-up", 120));
 
     private SizeBenchmark() {}
+
+    /** The first deliveries a second of each receiver in one round. */
+    private record Rates(double large, double empty, double handwritten) {}
 
     public static void main(String[] args) throws Exception {
         try (Databases databases = new Databases()) {
@@ -45,9 +49,8 @@ final class SizeBenchmark {
                     PackagedReceiver empty = databases.receiver("empty");
                     PackagedReceiver handwritten =
                             databases.launch(Databases.build("handwritten"), "handwritten", Map.of())) {
-                List<PackagedReceiver> all = List.of(large, empty, handwritten);
-                all.forEach(PackagedReceiver::awaitReadiness);
-                measureDeliveries(all, databases);
+                List.of(large, empty, handwritten).forEach(PackagedReceiver::awaitReadiness);
+                measureDeliveries(large, empty, handwritten, databases);
                 // the first loads classes; the second matches most of the messages
                 for (String messages : List.of("mail@1&outcome=uncertain", "billing@1")) {
                     measure(
@@ -88,23 +91,27 @@ final class SizeBenchmark {
     }
 
     private static void measure(ReceiverClient receiver, String request, int times) {
-        List<double[]> rounds = new ArrayList<>();
+        List<Double> millis = new ArrayList<>();
         for (int round = 0; round < times; round++) {
             long start = System.nanoTime();
             LargeDatabase.send(receiver, request);
-            rounds.add(new double[] {(System.nanoTime() - start) / 1e6});
+            millis.add((System.nanoTime() - start) / 1e6);
         }
-        System.out.printf("%,8.0f ms (first %,6.0f)  %.70s%n", Benchmark.median(rounds, 0), rounds.get(0)[0], request);
+        System.out.printf(
+                "%,8.0f ms (first %,6.0f)  %.70s%n",
+                Benchmark.median(millis, Double::doubleValue), millis.get(0), request);
     }
 
     /**
      * The first two receivers change places in each round. The log is counted from a checkpoint on, with the warm-up:
      * after a checkpoint, each page is logged as a whole.
      */
-    private static void measureDeliveries(List<PackagedReceiver> receivers, Databases databases) throws IOException {
+    private static void measureDeliveries(
+            PackagedReceiver large, PackagedReceiver empty, PackagedReceiver handwritten, Databases databases)
+            throws IOException {
         JdbcClient jdbc = databases.jdbc("large");
         jdbc.sql("checkpoint").update();
-        List<double[]> rounds = new ArrayList<>();
+        List<Rates> rounds = new ArrayList<>();
         long logged = 0;
         long events = 0;
         for (int round = -1; round < ROUNDS; round++) {
@@ -114,22 +121,26 @@ final class SizeBenchmark {
                         .sql("truncate event_receipts_receipt, event_receipts_event")
                         .update();
             }
-            double[] rates = new double[3];
-            for (int which : round % 2 == 0 ? List.of(1, 0, 2) : List.of(0, 1, 2)) {
+            Map<PackagedReceiver, Double> rates = new IdentityHashMap<>();
+            for (PackagedReceiver receiver :
+                    round % 2 == 0 ? List.of(empty, large, handwritten) : List.of(large, empty, handwritten)) {
                 long position = logPosition(jdbc);
-                Load.Result result = Load.first(receivers.get(which).port(), 32, round < 0 ? WARM_UP : TIME);
-                rates[which] = result.rate();
-                if (which == 0) {
+                Load.Result result = Load.first(receiver.port(), 32, round < 0 ? WARM_UP : TIME);
+                rates.put(receiver, result.rate());
+                if (receiver == large) {
                     logged += logPosition(jdbc) - position;
                     events += result.responses();
                 }
             }
-            rounds.add(new double[] {rates[0], rates[0] / rates[1], rates[0] / rates[2]});
+            rounds.add(new Rates(rates.get(large), rates.get(empty), rates.get(handwritten)));
         }
         rounds.remove(0);
         System.out.printf(
                 "%,.0f first deliveries a second: %.2f times an empty database, %.2f times the hand-written receiver on an empty one; %,d log bytes an event%n",
-                Benchmark.median(rounds, 0), Benchmark.median(rounds, 1), Benchmark.median(rounds, 2), logged / events);
+                Benchmark.median(rounds, Rates::large),
+                Benchmark.median(rounds, rates -> rates.large() / rates.empty()),
+                Benchmark.median(rounds, rates -> rates.large() / rates.handwritten()),
+                logged / events);
     }
 
     private static long logPosition(JdbcClient jdbc) {
