@@ -121,7 +121,7 @@ final class LeaseManager {
             openLease = new OpenLease(lease, plannedAt);
         }
         Round round = outboxStore.storeResultsAndLease(unstored, lease);
-        if (round.leased() != null) {
+        if (!round.mustLoadLater()) {
             enqueue(round.leased(), plannedAt);
         }
 

@@ -22,14 +22,19 @@ public final class PipelinedTransaction extends Pipeline {
     }
 
     /**
-     * Sends the queued statements, the commit and a query in one round trip. The query runs after the commit, so that
-     * no lock is held while a large result travels. No statement may follow.
+     * Sends the queued statements, the commit and, if {@code isWanted}, a query in one round trip. The query runs after
+     * the commit, so that no lock is held while a large result travels. No statement may follow.
      *
+     * @return the rows of the query; empty unless {@code isWanted}
      * @throws org.springframework.dao.DataAccessException if any of them fails. The transaction may be committed
      *     nevertheless
      */
-    public <T> List<T> commitAndQuery(
-            String sql, Map<String, ? extends @Nullable Object> parameters, RowMapper<T> mapper) {
+    public <T> List<T> commitAndQueryIf(
+            boolean isWanted, String sql, Map<String, ? extends @Nullable Object> parameters, RowMapper<T> mapper) {
+        if (!isWanted) {
+            commit();
+            return List.of();
+        }
         dialect.commitAndBeginReading(this);
         Result<List<T>> rows = query(sql, parameters, mapper);
         commit();
@@ -37,7 +42,7 @@ public final class PipelinedTransaction extends Pipeline {
     }
 
     /** Sends the queued statements and the commit in one round trip, unless that is done. No statement may follow. */
-    public void commit() {
+    void commit() {
         if (!isCommitSent) {
             execute("commit");
             isCommitSent = true;

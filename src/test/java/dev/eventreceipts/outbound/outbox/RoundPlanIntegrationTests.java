@@ -14,7 +14,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -129,7 +128,7 @@ class RoundPlanIntegrationTests {
         OutboxStore outboxStore = running.bean(OutboxStore.class);
         List<LeaseQuota> quotas = List.of(new LeaseQuota(Queue.NEW, 4), new LeaseQuota(Queue.RETRIES, 2));
         var lease = new OutboxStore.Lease(UUID.randomUUID(), CONSUMER, TARGET, 4, quotas, 1_000_000);
-        return Objects.requireNonNullElseGet(
-                outboxStore.storeResultsAndLease(List.of(), lease).leased(), () -> outboxStore.findLeased(lease));
+        OutboxStore.Round round = outboxStore.storeResultsAndLease(List.of(), lease);
+        return round.mustLoadLater() ? outboxStore.findLeased(lease) : round.leased();
     }
 }

@@ -170,7 +170,7 @@ class SharedDatabaseIntegrationTests {
 
         List<String> levels = database.inPipelinedTransaction(transaction -> List.of(
                 transaction.query(LEVEL, Map.of(), text).get().get(0),
-                transaction.commitAndQuery(LEVEL, Map.of(), text).get(0)));
+                transaction.commitAndQueryIf(true, LEVEL, Map.of(), text).get(0)));
 
         assertThat(levels).containsOnly("read committed");
     }
