@@ -58,7 +58,7 @@ final class EntryNames {
         }
         // The first spelling of a name wins. Environment variables are sorted last, because they preserve neither case
         // nor hyphens.
-        sources.atAnnotationOf(PREFIX)
+        sources.propertiesAtOrBelow(PREFIX)
                 .filter(property -> isInEntry(property.getName()))
                 .sorted(Comparator.comparing(SettingSources::isVariable))
                 .forEach(this::add);

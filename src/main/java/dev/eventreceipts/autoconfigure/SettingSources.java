@@ -34,7 +34,7 @@ final class SettingSources {
     }
 
     /** All properties at or below a key, including those that another source overrides. */
-    Stream<ConfigurationProperty> atAnnotationOf(ConfigurationPropertyName key) {
+    Stream<ConfigurationProperty> propertiesAtOrBelow(ConfigurationPropertyName key) {
         return sources.stream()
                 .filter(IterableConfigurationPropertySource.class::isInstance)
                 .map(IterableConfigurationPropertySource.class::cast)
@@ -56,7 +56,7 @@ final class SettingSources {
     InvalidSetupException mistake(String message) {
         ConfigurationPropertyName key = ConfigurationPropertyName.adapt(message.split(" ", 2)[0], '.');
         String location = Stream.iterate(key, name -> !name.isEmpty(), ConfigurationPropertyName::getParent)
-                .flatMap(this::atAnnotationOf)
+                .flatMap(this::propertiesAtOrBelow)
                 .flatMap(property -> Stream.ofNullable(property.getOrigin()))
                 .map(origin -> origin + ": ")
                 .findFirst()
@@ -67,7 +67,7 @@ final class SettingSources {
     }
 
     private String nameUnsetVariables(ConfigurationPropertyName key) {
-        List<String> names = atAnnotationOf(key)
+        List<String> names = propertiesAtOrBelow(key)
                 .flatMap(property ->
                         PLACEHOLDER.matcher(String.valueOf(property.getValue())).results())
                 .map(placeholder -> placeholder.group(1))

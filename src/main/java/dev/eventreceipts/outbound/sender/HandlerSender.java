@@ -158,7 +158,7 @@ final class HandlerSender implements Sender {
     private Handler.Input toInput(OutboxMessage message, Contracts active) {
         ValidEvent event = handler.readsValuesItself()
                 ? message.receipt().event().toValidEvent()
-                : target.eventOf(message, active);
+                : EventAdapter.eventFor(target, message, active);
         return new Handler.Input(toReceipt(message), event);
     }
 
