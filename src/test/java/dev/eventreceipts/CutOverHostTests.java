@@ -95,7 +95,8 @@ class CutOverHostTests {
         api.start();
         String base = "http://127.0.0.1:" + api.getAddress().getPort();
         try (var listener = start(Map.of("SPRING_PROFILES_ACTIVE", "receiver", "STRIPE_API_BASE", base))) {
-            send(listener, event("1", "invoice.finalized", "{\"id\": \"in_1\", \"object\": \"invoice\"}"));
+            send(listener, event("1", "invoice.finalized", """
+                    {"id": "in_1", "object": "invoice"}"""));
             send(listener, """
                     {"id": "evt_2", "object": "v2.core.event", "type": "v1.billing.meter.error_report_triggered",
                      "created": "2026-01-16T05:56:22.000Z", "related_object": {"id": "mtr_1"}}""");

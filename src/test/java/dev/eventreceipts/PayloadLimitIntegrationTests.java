@@ -64,8 +64,8 @@ class PayloadLimitIntegrationTests {
                 "--spring.main.sources=" + Listener.class.getName(),
                 "--event-receipts.max-event-size=5MB");
         receiver = running.client();
-        running.cancelTasksOf("RejectionResolver");
-        running.cancelTasksOf("DeploymentReplay");
+        running.cancelTasksOf(RejectionResolver.class);
+        running.cancelTasksOf(DeploymentReplay.class);
         PostLoadEventListener counter = PayloadLimitIntegrationTests::countPayloads;
         running.bean(EntityManagerFactory.class)
                 .unwrap(SessionFactoryImplementor.class)
@@ -153,7 +153,8 @@ class PayloadLimitIntegrationTests {
     void replayLoadsOneLargeInputAtATime() {
         deliverMany(ReceiverClient.TYPE, 3, LARGE, 422);
 
-        runJob("/replays", "{\"rejections\":{\"source\":\"%s\"},\"reason\":\"test\"}".formatted(source));
+        runJob("/replays", """
+                {"rejections":{"source":"%s"},"reason":"test"}""".formatted(source));
 
         assertThat(MOST_PAYLOADS).hasValue(1);
     }
@@ -176,7 +177,8 @@ class PayloadLimitIntegrationTests {
         deliverMany(ReceiverClient.TYPE, 1, LARGE, 201);
         deliverMany(ReceiverClient.TYPE, 3, LARGE, 422);
 
-        runJob("/erasures", "{\"text\":\"%s\",\"reason\":\"asked\"}".formatted(customer()));
+        runJob("/erasures", """
+                {"text":"%s","reason":"asked"}""".formatted(customer()));
 
         assertThat(MOST_PAYLOADS).hasValue(1);
         assertThat(findRejections("open")).isEmpty();
@@ -205,7 +207,8 @@ class PayloadLimitIntegrationTests {
     private void deliver(String id, String type, int version, int bytes, int status) {
         Map<String, String> headers =
                 EventBuilder.order().id(id).type(type).source(source).headers();
-        String more = ",\"customer\":\"%s\",\"note\":\"%s\"}".formatted(customer(), "x".repeat(bytes));
+        String more = """
+                ,"customer":"%s","note":"%s"}""".formatted(customer(), "x".repeat(bytes));
         Response response = receiver.post(
                 "/events", headers, ReceiverClient.data(version, "paid").replace("}", more));
         assertThat(response.status()).as(response.text()).isEqualTo(status);

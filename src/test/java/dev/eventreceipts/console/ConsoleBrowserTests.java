@@ -124,7 +124,9 @@ class ConsoleBrowserTests {
         PAGES.put("replay", "/console/replay?consumer=payments%401");
         PAGES.put("runbooks", "/console/runbooks");
         PAGES.put("chart", "/console/chart");
-        pay("{\"schemaVersion\":1,\"amount\":1,\"customer\":{\"id\":\"cus_1\"}}", 201);
+        String data = """
+                {"schemaVersion":1,"amount":1,"customer":{"id":"cus_1"}}""";
+        pay(data, 201);
         String failed = await().until(
                         () -> receiver.get("/backlogs").find("/items/0/failures/0/newest/event/id"),
                         Optional::isPresent)
@@ -230,9 +232,8 @@ class ConsoleBrowserTests {
                     .type("payment.succeeded")
                     .source("urn:checkout:shop:1")
                     .headers();
-            secured.client()
-                    .as("Bearer shop-token")
-                    .post("/events", headers, "{\"schemaVersion\":2,\"amount\":1,\"payer\":{\"id\":\"c\"}}");
+            secured.client().as("Bearer shop-token").post("/events", headers, """
+                    {"schemaVersion":2,"amount":1,"payer":{"id":"c"}}""");
             browser.get("http://127.0.0.1:" + secured.port() + "/console");
             typeLogin();
             tabTo("a.row", Keys.ENTER);

@@ -395,9 +395,9 @@ class ConsoleIntegrationTests {
     @Test
     void replayThatAcceptsNothingSaysWhy() throws IOException {
         deliver(ReceiverClient.newId(), "{\"schemaVersion\":1}", 422);
-        String cause =
-                "{\"reason\":\"missing-data-status\",\"consumer\":\"orders@1\",\"type\":\"%s\",\"schemaVersion\":\"1\",\"producer\":\"\"}"
-                        .formatted(ReceiverClient.TYPE);
+        String cause = """
+                {"reason":"missing-data-status","consumer":"orders@1",\
+                "type":"%s","schemaVersion":"1","producer":""}""".formatted(ReceiverClient.TYPE);
         receiver.postJson("/shop/replays", "{\"rejections\":" + cause + "}");
         try (WebClient browser = browser()) {
             await().untilAsserted(() -> {

@@ -213,7 +213,8 @@ class IncidentPagesBrowserTests {
                 .subject(order)
                 .time(time)
                 .headers();
-        String data = "{\"schemaVersion\":%d,\"lines\":%s,\"%s\":\"%s\"}".formatted(version, LINES, field, order);
+        String data = """
+                {"schemaVersion":%d,"lines":%s,"%s":"%s"}""".formatted(version, LINES, field, order);
         assertThat(data).hasSizeGreaterThan(10_000);
         ReceiverClient shop = running.client().as("Bearer shop-token");
         assertThat(shop.post("/events", headers, data).status()).isEqualTo(status);
@@ -222,7 +223,8 @@ class IncidentPagesBrowserTests {
     private void sendUnhandledTypes(int count) {
         Map<String, String> headers = Map.of("Content-Type", "application/json", "X-Token", TOKEN);
         for (int i = 0; i < count; i++) {
-            String body = "{\"id\":\"%1$d\",\"type\":\"unhandled.%1$d\",\"lines\":%2$s}".formatted(i, LINES);
+            String body = """
+                    {"id":"%1$d","type":"unhandled.%1$d","lines":%2$s}""".formatted(i, LINES);
             assertThat(running.client().post("/webhooks/crm", headers, body).status())
                     .isEqualTo(200);
         }

@@ -325,8 +325,9 @@ class OperatorIntegrationTests {
         for (int i = 0; i < 30; i++) {
             deliver(ReceiverClient.SOURCE, ReceiverClient.newId(), "parcel.lost", "2");
         }
-        String replay = receiver.postJson("/replays", "{\"rejections\": {\"type\": \"parcel.lost\"}, \"rate\": 1}")
-                .at("/href");
+        String request = """
+                {"rejections": {"type": "parcel.lost"}, "rate": 1}""";
+        String replay = receiver.postJson("/replays", request).at("/href");
         assertThat(receiver.postJson(replay + "/pause", "{}").status()).isEqualTo(200);
         return replay;
     }

@@ -85,7 +85,8 @@ final class Shop implements AutoCloseable {
     }
 
     void sendGitHub(String event, String secret) {
-        String body = "{\"ref\":\"%s\",\"repository\":{\"full_name\":\"acme/shop\"}}".formatted(ReceiverClient.newId());
+        String body = """
+                {"ref":"%s","repository":{"full_name":"acme/shop"}}""".formatted(ReceiverClient.newId());
         Map<String, String> headers = Map.of(
                 "Content-Type",
                 "application/json",

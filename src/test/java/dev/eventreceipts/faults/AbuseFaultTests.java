@@ -256,7 +256,8 @@ class AbuseFaultTests {
 
     @Test
     void manyLargeBodiesFitIntoLittleMemory() throws Exception {
-        String start = "{\"schemaVersion\":1,\"orderId\":\"order-104\",\"status\":\"paid\",\"n\":[";
+        String start = """
+                {"schemaVersion":1,"orderId":"order-104","status":"paid","n":[""";
         String data = start + "12,".repeat((LIMIT - start.length() - 3) / 3) + "1]}";
         String largest = data + " ".repeat(LIMIT - data.length());
         try (PackagedReceiver receiver = startWithLittleMemory()) {

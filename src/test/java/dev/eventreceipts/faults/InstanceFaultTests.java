@@ -63,7 +63,8 @@ class InstanceFaultTests {
                 database.jdbc()
                         .sql("alter table event_receipts_traffic add constraint unmerged check (events = 0)")
                         .update();
-                String data = "{\"schemaVersion\":1,\"orderId\":\"o\",\"status\":\"paid\",\"currency\":978}";
+                String data = """
+                        {"schemaVersion":1,"orderId":"o","status":"paid","currency":978}""";
                 assertThat(killed.client().binary("last", data).status()).isEqualTo(201);
                 killed.kill();
                 assertThat(killed.exitCode()).isEqualTo(137);

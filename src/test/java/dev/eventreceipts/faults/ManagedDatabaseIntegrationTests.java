@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.core.traffic.TrafficCounter;
 import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.RunningReceiver;
@@ -110,7 +111,7 @@ class ManagedDatabaseIntegrationTests {
             deliver(running, 1);
             awaitDelivered(1);
             running.client().postJson("/consumers/book/pause", "");
-            running.runTasksOf("TrafficCounter");
+            running.runTasksOf(TrafficCounter.class);
             running.bean(MessageRepository.class).now(); // JPA without a transaction
             assertThat(List.of("/incidents", "/receipts", "/console/consumer?id=book"))
                     .allMatch(path -> running.client().get(path).status() == 200);

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.traffic.TrafficCounter;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
@@ -157,7 +158,7 @@ class MixedTrafficIntegrationTests {
 
         await().until(() -> countThreadsIn("write") == 0);
         awaitAllDelivered();
-        running.runTasksOf("TrafficCounter");
+        running.runTasksOf(TrafficCounter.class);
         assertThat(effects).containsOnlyOnce("early");
         assertThat(client.items("/receipts", "early").findValuesAsString("duplicates"))
                 .containsExactly("0");

@@ -14,6 +14,7 @@ import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.outbound.outbox.PauseService;
+import dev.eventreceipts.outbound.worker.WorkerManager;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.net.URI;
@@ -153,7 +154,7 @@ class RoundTripIntegrationTests {
                 beans -> beans.registerBean(DataSource.class, () -> byThread),
                 "--spring.main.sources=" + Listeners.class.getName());
         observer.execute(TRAP);
-        running.cancelTasksOf("WorkerManager"); // Its poll would start further rounds at random times.
+        running.cancelTasksOf(WorkerManager.class); // Its poll would start further rounds at random times.
         Stream.of("unordered", "ordered").forEach(listener -> assertHandledOnce(deliver(listener)));
     }
 
@@ -241,7 +242,7 @@ class RoundTripIntegrationTests {
             String id = deliver(listener);
 
             await().atMost(BEFORE_LEASE_EXPIRES).untilAsserted(() -> {
-                running.runTasksOf("WorkerManager");
+                running.runTasksOf(WorkerManager.class);
                 assertThat(observer.queryForObject("select last_value from leases", Integer.class))
                         .isEqualTo(2);
             });
@@ -275,7 +276,7 @@ class RoundTripIntegrationTests {
 
         try (Trap trap = new Trap()) {
             running.bean(PauseService.class).resume("ordered", "ada", null);
-            running.runTasksOf("WorkerManager");
+            running.runTasksOf(WorkerManager.class);
             trap.awaitRound();
             trap.releaseAndFailTheLoad();
         }
@@ -315,7 +316,7 @@ class RoundTripIntegrationTests {
             proxy.set(Network.UP);
             proxied.getHikariPoolMXBean().softEvictConnections();
             await().until(() -> {
-                running.runTasksOf("WorkerManager");
+                running.runTasksOf(WorkerManager.class);
                 return roundTrips.stream().anyMatch(sql -> sql.startsWith("select m.receipt"));
             });
             trap.release();

@@ -133,7 +133,8 @@ class ShardFaultTests {
     }
 
     private static ProducerRecord<String, String> toRecord(int account, int step) {
-        String data = "{\"schemaVersion\":1,\"account\":\"account-%d\",\"number\":%d}".formatted(account, step);
+        String data = """
+                {"schemaVersion":1,"account":"account-%d","number":%d}""".formatted(account, step);
         var record = new ProducerRecord<>("steps", "account-" + account, data);
         Map<String, String> headers =
                 EventBuilder.order().id(account + "-" + step).type("step").headers();

@@ -355,7 +355,8 @@ final class ListenerScenario implements AutoCloseable {
     private void replay() {
         String listener = pick(List.copyOf(listeners.keySet()));
 
-        runJob("/replays", "{\"events\":{\"consumer\":\"%s\"},\"rate\":10000}".formatted(listener));
+        runJob("/replays", """
+                {"events":{"consumer":"%s"},"rate":10000}""".formatted(listener));
 
         stored.forEach(event -> expect(listener, event));
     }
@@ -365,7 +366,8 @@ final class ListenerScenario implements AutoCloseable {
         Event event = randomEvent();
         if (stored.removeIf(event::equals)) {
             finishMessages(); // An erasure dismisses the messages that are not delivered yet.
-            String request = "{\"source\":\"urn:webhook:stripe/%s\",\"id\":\"%s\",\"reason\":\"asked\"}";
+            String request = """
+                    {"source":"urn:webhook:stripe/%s","id":"%s","reason":"asked"}""";
             runJob("/erasures", request.formatted(event.tenant, event.id()));
             erased.add(event);
         }

@@ -176,7 +176,7 @@ final class Scenario implements AutoCloseable {
         running = RunningReceiver.start(database, settings.toArray(String[]::new));
         receiver = running.client().asOperator("ada", "secret");
         running.cancelTasksOf("RetentionJob");
-        running.cancelTasksOf("RejectionResolver");
+        running.cancelTasksOf(RejectionResolver.class);
     }
 
     private void deliver() {
@@ -352,7 +352,8 @@ final class Scenario implements AutoCloseable {
             Set<Debt> deliverable = model.findDeliverable(consumer);
             Set<Debt> expected = model.replayEvents(consumer, openRejections());
 
-            runJob("/replays", "{\"events\":{\"consumer\":\"%s\"},\"rate\":10000}".formatted(consumer));
+            runJob("/replays", """
+                    {"events":{"consumer":"%s"},"rate":10000}""".formatted(consumer));
 
             assertThat(receipts().keySet())
                     .containsAll(expected)
@@ -383,9 +384,8 @@ final class Scenario implements AutoCloseable {
         }
         history.add("erase " + id);
 
-        String erasure = runJob(
-                "/erasures",
-                "{\"source\":\"%s\",\"id\":\"%s\",\"reason\":\"asked\"}".formatted(ReceiverClient.SOURCE, id));
+        String erasure = runJob("/erasures", """
+                {"source":"%s","id":"%s","reason":"asked"}""".formatted(ReceiverClient.SOURCE, id));
 
         assertThat(receiver.get("/audit?target=" + erasure).body().findValuesAsString("action"))
                 .contains("erase");
@@ -467,8 +467,8 @@ final class Scenario implements AutoCloseable {
     private static String data(Event event) {
         String version = namesVersion(number(event.id())) ? "\"schemaVersion\":%d,".formatted(event.version()) : "";
         String items = isDeep(number(event.id())) ? DEEPEST : "[]";
-        return "{%s\"status\":\"%s\",\"amount\":%d,\"items\":%s}"
-                .formatted(version, event.status(), event.amount(), items);
+        return """
+                {%s"status":"%s","amount":%d,"items":%s}""".formatted(version, event.status(), event.amount(), items);
     }
 
     private static Map<String, String> headers(Event event) {

@@ -223,7 +223,8 @@ final class WebhookScenario implements AutoCloseable {
 
     private void erase() {
         int number = deliveries / 3;
-        runJob("/erasures", "{\"subject\":\"in_%s\",\"reason\":\"asked\"}".formatted(number));
+        runJob("/erasures", """
+                {"subject":"in_%s","reason":"asked"}""".formatted(number));
         if (acknowledged.stream().anyMatch(marker -> numberOf(marker) == number)) {
             erased.add(number);
         }

@@ -116,7 +116,8 @@ class GuideExamplesIntegrationTests {
 
         @Bean
         HttpServer stripeApi() throws IOException {
-            byte[] body = "{\"id\": \"sub_1\", \"object\": \"subscription\", \"status\": \"canceled\"}".getBytes(UTF_8);
+            byte[] body = """
+                    {"id": "sub_1", "object": "subscription", "status": "canceled"}""".getBytes(UTF_8);
             HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
             server.createContext("/v1/subscriptions/sub_1", exchange -> {
                 exchange.sendResponseHeaders(200, body.length);
@@ -171,7 +172,8 @@ class GuideExamplesIntegrationTests {
             statements =
                     "create table account as select 'connect' as provider, 'acme' as tenant, 'whsec_of-acme-1' as secret")
     void secretOfATenantComesFromTheDatabase() {
-        String json = "{\"id\": \"evt_3\", \"type\": \"account.updated\"}";
+        String json = """
+                {"id": "evt_3", "type": "account.updated"}""";
 
         assertThat(webhooks.from("connect").tenant("acme").send(json)).isDeliveredTo("accounts");
     }

@@ -383,8 +383,9 @@ class WebhookTesterIntegrationTests {
     void providersWithPublicKeysFormsAndTokensAreSentFor() {
         String json = "{\"type\": \"%s\"}".formatted(id);
 
-        assertThat(webhooks.send("telnyx", "{\"data\": {\"id\": \"%s\", \"event_type\": \"a\"}}".formatted(id)))
-                .isDeliveredTo("catch-all");
+        String body = """
+                {"data": {"id": "%s", "event_type": "a"}}""".formatted(id);
+        assertThat(webhooks.send("telnyx", body)).isDeliveredTo("catch-all");
         assertThat(webhooks.send("twilio", "SmsStatus=sent&Body=K%C3%A4se")).isDeliveredTo("catch-all");
         assertThat(webhooks.send("acme", json)).isDeliveredTo("catch-all");
         assertThat(webhooks.send("pubsub", json)).isDeliveredTo("catch-all");

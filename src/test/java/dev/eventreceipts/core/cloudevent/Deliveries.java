@@ -14,7 +14,8 @@ import tools.jackson.core.JsonPointer;
 /** Deliveries of one event, each with one part changed, and readers for them. */
 final class Deliveries {
 
-    static final String DATA = "{\"schemaVersion\":1,\"orderId\":\"order-104\",\"status\":\"paid\"}";
+    static final String DATA = """
+            {"schemaVersion":1,"orderId":"order-104","status":"paid"}""";
 
     private Deliveries() {}
 

@@ -120,7 +120,8 @@ class AdaptedDataTests {
         String keys = "reads: [{ field: a, type: any, pointer: /sum/value, other-pointers: [/sum] },"
                 + " { field: b, type: any, pointer: /sum/unit, default: EUR }]";
 
-        assertThat(send(keys, "{\"sum\":5}")).isEqualTo("{\"sum\":{\"value\":5,\"unit\":\"EUR\"}}");
+        assertThat(send(keys, "{\"sum\":5}")).isEqualTo("""
+                {"sum":{"value":5,"unit":"EUR"}}""");
     }
 
     @Test
@@ -128,7 +129,8 @@ class AdaptedDataTests {
         String keys = "reads: [{ field: a, type: any, pointer: /sum/unit, default: EUR },"
                 + " { field: b, type: any, pointer: /sum, other-pointers: [/total] }]";
 
-        assertThat(send(keys, "{\"total\":{}}")).isEqualTo("{\"total\":{},\"sum\":{\"unit\":\"EUR\"}}");
+        assertThat(send(keys, "{\"total\":{}}")).isEqualTo("""
+                {"total":{},"sum":{"unit":"EUR"}}""");
     }
 
     @Test

@@ -125,7 +125,8 @@ class AvroSchemaTests {
     @ValueSource(strings = {"{\"const\": [7]}", "{\"enum\": [[7.0]]}", "{\"items\": {\"enum\": [7]}}"})
     void jsonSchemaAcceptsEqualNumbersFromAvroAndJson(String text) throws IOException {
         JsonSchema rules = JsonSchema.load("order.json", location -> text);
-        AvroSchema schema = schema("{\"type\": \"array\", \"items\": \"int\"}");
+        AvroSchema schema = schema("""
+                {"type": "array", "items": "int"}""");
 
         assertThat(rules.violations(schema.read(write(schema, List.of(7)), 0), "orders@1", "1"))
                 .isEmpty();
@@ -147,7 +148,8 @@ class AvroSchemaTests {
 
     @Test
     void bytesThatDoNotMatchTheSchemaAreNotRead() throws IOException {
-        AvroSchema schema = schema("{\"type\": \"array\", \"items\": \"string\"}");
+        AvroSchema schema = schema("""
+                {"type": "array", "items": "string"}""");
         byte[] data = write(schema, List.of("paid"));
         byte[] notUtf8 = data.clone();
         notUtf8[3] = (byte) 0xff;
@@ -212,7 +214,8 @@ class AvroSchemaTests {
     @ParameterizedTest
     @CsvSource({"3, 5, 0.00123", "3, -2, 1.23E+4", "2, 1, 12.3", "0, 2, 1.23"})
     void decimalIsReadWhateverItsPrecision(int precision, int scale, String expected) throws IOException {
-        String type = "{\"type\": \"bytes\", \"logicalType\": \"decimal\", \"precision\": %d, \"scale\": %d}";
+        String type = """
+                {"type": "bytes", "logicalType": "decimal", "precision": %d, "scale": %d}""";
         AvroSchema schema = schema(type.formatted(precision, scale));
 
         assertThat(schema.read(write(schema, ByteBuffer.wrap(new byte[] {123})), 0))
@@ -224,7 +227,8 @@ class AvroSchemaTests {
     @ParameterizedTest
     @CsvSource({"-12345678901234567890.120, -12345678901234567890.120", "1e999999999, null"})
     void bigDecimalIsAnExactNumberOfLimitedSize(BigDecimal number, String expected) throws IOException {
-        AvroSchema schema = schema("{\"type\": \"bytes\", \"logicalType\": \"big-decimal\"}");
+        AvroSchema schema = schema("""
+                {"type": "bytes", "logicalType": "big-decimal"}""");
         ByteBuffer bytes = new Conversions.BigDecimalConversion()
                 .toBytes(number, (Schema) schema.schema(), ((Schema) schema.schema()).getLogicalType());
 

@@ -91,7 +91,8 @@ class VerdictTests {
             """)
     void dataschemaMustBelongToTheVersion(
             @Nullable String version, @Nullable String dataschema, @Nullable String reason) {
-        String data = "{\"status\":\"paid\",\"state\":\"PAID\",\"money\":{\"currency\":\"EUR\"},\"coupon\":\"c\"}";
+        String data = """
+                {"status":"paid","state":"PAID","money":{"currency":"EUR"},"coupon":"c"}""";
 
         assertThat(violations(ORDERS, event(version, dataschema, data)))
                 .extracting(Violation::code)
@@ -356,7 +357,9 @@ class VerdictTests {
                 reads: [{ field: order, type: object, pointer: /body/order }]
                 """);
 
-        assertThat(contract.verdict(event("1", null, "{\"body\":{\"mode\":\"test\",\"order\":{}}}")))
+        String testOrder = """
+                {"body":{"mode":"test","order":{}}}""";
+        assertThat(contract.verdict(event("1", null, testOrder)))
                 .isInstanceOfSatisfying(
                         Verdict.Accepted.class,
                         accepted -> assertThat(accepted.isFiltered()).isTrue());

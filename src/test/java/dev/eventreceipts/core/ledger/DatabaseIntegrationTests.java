@@ -13,6 +13,7 @@ import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.fixtures.Together;
+import dev.eventreceipts.operations.replay.RejectionResolver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +97,8 @@ class DatabaseIntegrationTests {
     @Test
     void payloadOfThreeKilobytesStaysInItsRow() {
         String incompressible = Stream.generate(ReceiverClient::newId).limit(75).collect(Collectors.joining());
-        String data = "{\"schemaVersion\":1,\"status\":\"paid\",\"ids\":\"%s\"}".formatted(incompressible);
+        String data = """
+                {"schemaVersion":1,"status":"paid","ids":"%s"}""".formatted(incompressible);
 
         assertThat(receiver.binary(ReceiverClient.newId(), data).status()).isEqualTo(201);
 
@@ -278,7 +280,8 @@ class DatabaseIntegrationTests {
     void changedContractResolvesRejectionsButNoConflict() throws IOException {
         String paid = ReceiverClient.newId();
         String rejected = ReceiverClient.newId();
-        receiver.binary(paid, "{\"schemaVersion\":1,\"status\":\"paid\",\"note\":\"a\"}");
+        receiver.binary(paid, """
+                {"schemaVersion":1,"status":"paid","note":"a"}""");
         Response rejection = receiver.binary(rejected, ReceiverClient.data(2, "paid"));
         Response invalid = receiver.binary(rejected, "{");
         assertThat(rejection.line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
@@ -291,13 +294,14 @@ class DatabaseIntegrationTests {
 
         await().until(() ->
                 receiver.binary(rejected, ReceiverClient.data(2, "paid")).status() == 201);
-        assertThat(receiver.binary(paid, "{\"schemaVersion\":1,\"status\":\"paid\",\"note\":\"a\"}")
-                        .line())
-                .isEqualTo("200 duplicate-or-replay-suppressed");
-        Response conflict = receiver.binary(paid, "{\"schemaVersion\":1,\"status\":\"lost\",\"note\":\"a\"}");
+        String sameData = """
+                {"schemaVersion":1,"status":"paid","note":"a"}""";
+        assertThat(receiver.binary(paid, sameData).line()).isEqualTo("200 duplicate-or-replay-suppressed");
+        Response conflict = receiver.binary(paid, """
+                {"schemaVersion":1,"status":"lost","note":"a"}""");
         assertThat(conflict.line()).isEqualTo("409 rejected identity-conflict");
 
-        running.runTasksOf("RejectionResolver");
+        running.runTasksOf(RejectionResolver.class);
         await().atMost(Duration.ofSeconds(10)).until(() -> resolution(rejection).equals("resolved"));
         assertThat(resolution(invalid)).isEqualTo("resolved");
         assertThat(resolution(conflict)).isEqualTo("open");

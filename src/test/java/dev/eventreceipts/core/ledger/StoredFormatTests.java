@@ -49,8 +49,8 @@ class StoredFormatTests {
             become conflicts or have a second effect, erased events return, ordered events overtake each other, or \
             startup fails on a migration's checksum. Undo your change instead of renewing the value""";
 
-    private static final String DATA =
-            "{\"schemaVersion\":1,\"customer\":\"Zoë\",\"revision\":0,\"paid\":true,\"pending_webhooks\":2}";
+    private static final String DATA = """
+            {"schemaVersion":1,"customer":"Zoë","revision":0,"paid":true,"pending_webhooks":2}""";
     private static final Instant TIME = Instant.parse("2027-01-02T03:04:05.678901Z");
 
     private static final CloudEventReader READER = new CloudEventReader(

@@ -196,7 +196,8 @@ class ForwardIntegrationTests {
     @Test
     void unknownOutcomeIsRetriedWithANewSignatureAndAnyVersionIsAccepted() {
         status = 500;
-        send("stripe", "{\"id\":\"" + id + "\",\"type\":\"never.seen\",\"api_version\":\"2099-01-01.zinnia\"}");
+        send("stripe", """
+                {"id":"%s","type":"never.seen","api_version":"2099-01-01.zinnia"}""".formatted(id));
         Request first = forwarded(1).get(0);
         status = 204;
 
@@ -208,7 +209,8 @@ class ForwardIntegrationTests {
     }
 
     private void sendStripeEvent(String path, String secret, String eventId) {
-        send(running, path, "stripe", secret, Map.of(), "{\"id\":\"" + eventId + "\",\"type\":\"a\"}");
+        send(running, path, "stripe", secret, Map.of(), """
+                {"id":"%s","type":"a"}""".formatted(eventId));
     }
 
     private String awaitMessage(String outcome) {
@@ -278,7 +280,8 @@ class ForwardIntegrationTests {
         assertThat(forwarded(1).get(0).path).isEqualTo("/stripe?mail=" + id + "%40example.com");
         assertThat(storedRequests()).singleElement().asString().doesNotContain("private");
 
-        Response erasure = ada.postJson("/erasures", "{\"text\":\"" + id + "@example.com\",\"reason\":\"asked\"}");
+        Response erasure = ada.postJson("/erasures", """
+                {"text":"%s@example.com","reason":"asked"}""".formatted(id));
 
         await().until(() -> ada.get(erasure.headers().get("Location")).state().equals("finished"));
         assertThat(storedRequests()).containsOnlyNulls();
@@ -332,7 +335,8 @@ class ForwardIntegrationTests {
         ContractDirectory.reload(running.bean(ContractRegistry.class));
         try {
             for (String consumer : List.of("second", "third")) {
-                String request = "{\"events\":{\"consumer\":\"%s\"},\"reason\":\"again\"}";
+                String request = """
+                        {"events":{"consumer":"%s"},"reason":"again"}""";
                 String replay =
                         ada.postJson("/replays", request.formatted(consumer)).at("/href");
                 await().until(() -> ada.get(replay).state().equals("finished"));
@@ -350,7 +354,8 @@ class ForwardIntegrationTests {
 
     @Test
     void verificationRequestIsAnsweredAndNotForwarded() {
-        Response answer = send("slack", "{\"type\":\"url_verification\",\"challenge\":\"" + id + "\"}");
+        Response answer = send("slack", """
+                {"type":"url_verification","challenge":"%s"}""".formatted(id));
 
         assertThat(answer.text()).isEqualTo(id);
         assertThat(ada.get("/receipts?type=url_verification").items()).isEmpty();
@@ -397,7 +402,8 @@ class ForwardIntegrationTests {
 
     @Test
     void itemThatIsNotStrictJsonDoesNotHoldBackItsBatch() {
-        String batch = "[{\"objectId\": \"" + id + "\"}, {\"twice\": 1, \"twice\": 2}]";
+        String batch = """
+                [{"objectId": "%s"}, {"twice": 1, "twice": 2}]""".formatted(id);
 
         assertThat(send("hubspot", batch).state()).isEqualTo("effect-recorded");
 
@@ -493,7 +499,8 @@ class ForwardIntegrationTests {
     @Test
     void filteredEventKeepsItsRequestThroughARejectedReplay() {
         changeSquareContract("when: ['/wanted=true'], reads: []");
-        String body = "{ \"event_id\": \"" + id + "\", \"type\": \"filtered\" }";
+        String body = """
+                { "event_id": "%s", "type": "filtered" }""".formatted(id);
         send(running, "square", "square", SECRET, Map.of("X-Tag", "original"), body);
         changeSquareContract("reads: [{ field: missing, type: string }]");
         String replay = ada.postJson("/replays", """
@@ -517,14 +524,16 @@ class ForwardIntegrationTests {
 
     @Test
     void signedAddressIsThatOfTheService() {
-        send("square", "{\"event_id\":\"" + id + "\",\"type\":\"payment.created\"}");
+        send("square", """
+                {"event_id":"%s","type":"payment.created"}""".formatted(id));
 
         assertThat(forwarded(1).get(0).isSigned("square", SECRET)).isTrue();
     }
 
     @Test
     void tenantsEventIsSignedWithItsOwnSecret() {
-        send(running, "accounts/acme", "stripe", "secret-of-acme", Map.of(), "{\"id\":\"" + id + "\",\"type\":\"a\"}");
+        send(running, "accounts/acme", "stripe", "secret-of-acme", Map.of(), """
+                {"id":"%s","type":"a"}""".formatted(id));
 
         Request request = forwarded(1).get(0);
         assertThat(request.path).isEqualTo("/accounts/acme");
@@ -533,7 +542,8 @@ class ForwardIntegrationTests {
 
     @Test
     void eventOfAnotherProducerIsNotSigned() {
-        send("stripe", "{\"id\":\"" + id + "\",\"type\":\"foreign\"}");
+        send("stripe", """
+                {"id":"%s","type":"foreign"}""".formatted(id));
 
         await().untilAsserted(() -> assertThat(
                         ada.get("/messages?outcome=failed&id=" + id).text())
@@ -553,7 +563,8 @@ class ForwardIntegrationTests {
         sendIssue(running, SECRET, "{\"action\":\"opened\"}"); // The second consumer rejects it.
         forwarded(1);
 
-        Response erasure = ada.postJson("/erasures", "{\"text\":\"hook-of-" + id + "\",\"reason\":\"asked\"}");
+        Response erasure = ada.postJson("/erasures", """
+                {"text":"hook-of-%s","reason":"asked"}""".formatted(id));
 
         await().until(() -> ada.get(erasure.headers().get("Location")).state().equals("finished"));
         assertThat(storedRequests()).containsOnlyNulls();
@@ -562,8 +573,10 @@ class ForwardIntegrationTests {
 
     @Test
     void retentionRemovesTheRequestWhichOnlyForwardedEventsHave() {
-        send("zoom", "{\"event\":\"meeting.started\",\"topic\":\"" + id + "\"}");
-        send("stripe", "{\"id\":\"" + id + "\",\"type\":\"a\"}");
+        send("zoom", """
+                {"event":"meeting.started","topic":"%s"}""".formatted(id));
+        send("stripe", """
+                {"id":"%s","type":"a"}""".formatted(id));
         await().until(() -> ada.get("/receipts?id=" + id).text().contains("delivered"));
         assertThat(storedRequests()).singleElement().asString().doesNotContain(SECRET, "v1=");
         assertThat(running.bean(JdbcTemplate.class)

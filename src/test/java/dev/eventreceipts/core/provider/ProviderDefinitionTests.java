@@ -155,7 +155,8 @@ class ProviderDefinitionTests {
     @Test
     void credentialsInTheBodyAreNotStored() {
         ProviderDefinition withToken = define(Map.of("signature.from", "{/token}", "signature.value", "{secret}"));
-        String withoutEvent = "{\"signature\":{\"token\":\"a\",\"signature\":\"hidden\"}}";
+        String withoutEvent = """
+                {"signature":{"token":"a","signature":"hidden"}}""";
 
         assertThat(deliveries(withToken, Map.of(), "token=hidden&type=paid")
                         .get(0)
@@ -172,8 +173,8 @@ class ProviderDefinitionTests {
     @Test
     void loneSurrogatesStayInTheDataAndMakeAnIdInvalid() {
         ProviderDefinition webhook = define(Map.of("events", "/", "id", "{/id}"));
-        List<Delivery> events =
-                deliveries(webhook, Map.of(), "[{\"id\":\"a\\ud800\"},{\"id\":\"a\\udc00\"},{\"id\":\"a?😀\"}]");
+        List<Delivery> events = deliveries(webhook, Map.of(), """
+                [{"id":"a\\ud800"},{"id":"a\\udc00"},{"id":"a?😀"}]""");
 
         assertThat(events)
                 .map(event -> StrictJson.parse(event.body()).path("id").stringValue())
@@ -327,7 +328,8 @@ class ProviderDefinitionTests {
     @CsvSource({"Käse, 1, true", "a\\nb, 1, false", "a, 257, false"})
     void extensionIsStoredWithEachEventIfItIsReadableAndShort(String text, int times, boolean isStored) {
         ProviderDefinition webhook = define(Map.of("events", "/items", "extensions.shop", "{../shop/name}"));
-        String body = "{\"shop\":{\"name\":\"%s\"},\"items\":[1,2]}".formatted(text.repeat(times));
+        String body = """
+                {"shop":{"name":"%s"},"items":[1,2]}""".formatted(text.repeat(times));
 
         assertThat(deliveries(webhook, Map.of("../shop/name", "forged"), body))
                 .map(event -> webhook.attributes("urn:a", event).get("shop"))

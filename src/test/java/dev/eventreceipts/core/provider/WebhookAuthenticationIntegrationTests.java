@@ -78,8 +78,8 @@ class WebhookAuthenticationIntegrationTests extends AbstractWebhookIntegrationTe
 
     @Test
     void slacksFormBecomesJsonAndGetsAnEmptyAnswer() {
-        Response response = slack(
-                FORM, "payload=" + ReceiverClient.encode("{\"type\":\"block_actions\",\"text\":\"Käse & Brot\"}"));
+        Response response = slack(FORM, "payload=" + ReceiverClient.encode("""
+                {"type":"block_actions","text":"Käse & Brot"}"""));
 
         assertThat(response.status()).isEqualTo(200);
         assertThat(response.text()).isEmpty();
@@ -90,9 +90,9 @@ class WebhookAuthenticationIntegrationTests extends AbstractWebhookIntegrationTe
         assertThat(slack(FORM, "command=%2Forder&text=a").text())
                 .as("rejected and kept")
                 .isEmpty();
-        assertThat(slack("application/json", "{\"event_id\":\"1\",\"type\":\"acme.seen\"}")
-                        .line())
-                .isEqualTo(RECORDED);
+        String event = """
+                {"event_id":"1","type":"acme.seen"}""";
+        assertThat(slack("application/json", event).line()).isEqualTo(RECORDED);
     }
 
     @Test
@@ -125,7 +125,8 @@ class WebhookAuthenticationIntegrationTests extends AbstractWebhookIntegrationTe
 
     @Test
     void verificationRequestsNeedTheirCredentials() {
-        String challenge = "{\"type\":\"url_verification\",\"challenge\":\"abc\"}";
+        String challenge = """
+                {"type":"url_verification","challenge":"abc"}""";
         String meta = "/webhooks/whatsapp?hub.mode=subscribe&hub.challenge=123&hub.verify_token=";
 
         assertThat(slack("application/json", challenge).text()).isEqualTo("abc");
@@ -143,7 +144,8 @@ class WebhookAuthenticationIntegrationTests extends AbstractWebhookIntegrationTe
     @Test
     void squareSignsTheAddress() {
         String url = "https://hooks.example/webhooks/square";
-        String body = "{\"event_id\":\"1\",\"type\":\"payment.updated\"}";
+        String body = """
+                {"event_id":"1","type":"payment.updated"}""";
         String signature = base64Signature("made-up-secret", url + body);
 
         assertThat(WebhooksHelper.verifySignature(body, signature, "made-up-secret", url))
@@ -184,8 +186,8 @@ class WebhookAuthenticationIntegrationTests extends AbstractWebhookIntegrationTe
     @Test
     void adyensSignedItemDoesNotVouchForAnotherOne() throws Exception {
         String signed = adyenItem(id, ADYENS_KEY);
-        String forged =
-                "{\"NotificationRequestItem\":{\"pspReference\":\"F\",\"eventCode\":\"AUTHORISATION\",\"success\":\"true\"}}";
+        String forged = """
+                {"NotificationRequestItem":{"pspReference":"F","eventCode":"AUTHORISATION","success":"true"}}""";
 
         assertThat(post("/webhooks/adyen", "{\"notificationItems\":" + forged + "," + signed.substring(1))
                         .status())
@@ -207,8 +209,9 @@ class WebhookAuthenticationIntegrationTests extends AbstractWebhookIntegrationTe
                         .text())
                 .isEqualTo("ok");
         assertThat(ada.get("/rejections?producer=notion").items()).isEmpty();
-        assertThat(slack("application/json", "{\"type\":\"url_verification\",\"token\":\"hidden\"}")
-                        .line())
+        String verification = """
+                {"type":"url_verification","token":"hidden"}""";
+        assertThat(slack("application/json", verification).line())
                 .as("without its challenge")
                 .isEqualTo("400  malformed-event");
     }

@@ -28,7 +28,8 @@ class WebhookLimitIntegrationTests extends AbstractWebhookIntegrationTests {
 
     @Test
     void longListIsRecordedAndItsOddItemsAreStored() {
-        String item = "{\"event\":\"delivery\",\"event_id\":\"%s\",\"message_id\":\"%s\",\"note\":%s}";
+        String item = """
+                {"event":"delivery","event_id":"%s","message_id":"%s","note":%s}""";
         String text = RandomGenerator.getDefault()
                 .ints(5_000)
                 .mapToObj(Integer::toHexString)

@@ -126,7 +126,8 @@ class WebhookRetryIntegrationTests {
     }
 
     private static void erase(String provider, String id) {
-        String scope = "{\"source\":\"urn:webhook:%s\",\"id\":\"%s\",\"reason\":\"asked\"}".formatted(provider, id);
+        String scope = """
+                {"source":"urn:webhook:%s","id":"%s","reason":"asked"}""".formatted(provider, id);
         String erasure = ada.postJson("/erasures", scope).at("/href");
         await().until(() -> ada.get(erasure).at("/state").equals("finished"));
     }
@@ -263,7 +264,8 @@ class WebhookRetryIntegrationTests {
     void replayCountsTheCopiesOfTwoApiVersionsOnce() {
         String start = Instant.now().toString();
         for (String version : List.of("old", "new")) {
-            String body = "{\"id\":\"%s\",\"type\":\"copied\",\"api_version\":\"%s\"}".formatted(id, version);
+            String body = """
+                    {"id":"%s","type":"copied","api_version":"%s"}""".formatted(id, version);
             new Request("stripe", Map.of(), body).send();
         }
         declareOther("types: [copied], versions: ['*']");
@@ -277,8 +279,9 @@ class WebhookRetryIntegrationTests {
     }
 
     private static String countReplayForOther(String from) {
-        return ada.postJson("/replays/preview", "{\"events\":{\"consumer\":\"other\",\"from\":\"%s\"}}".formatted(from))
-                .at("/total");
+        String request = """
+                {"events":{"consumer":"other","from":"%s"}}""".formatted(from);
+        return ada.postJson("/replays/preview", request).at("/total");
     }
 
     @Test

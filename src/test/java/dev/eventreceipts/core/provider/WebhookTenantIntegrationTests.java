@@ -67,8 +67,8 @@ class WebhookTenantIntegrationTests extends AbstractWebhookIntegrationTests {
         assertThat(started.status()).as(started.text()).isEqualTo(202);
         await().until(() -> ada.get(started.at("/href")).at("/state").equals("finished"));
         assertThat(ada.get(started.at("/href")).body().path("counts").toString())
-                .isEqualTo(
-                        "{\"events\":1,\"undeliveredMessages\":0,\"rejections\":1,\"openRejections\":1,\"quotes\":0}");
+                .isEqualTo("""
+                        {"events":1,"undeliveredMessages":0,"rejections":1,"openRejections":1,"quotes":0}""");
         assertThat(rejections).map(path -> ada.get(path).status()).containsExactly(404, 200);
         assertThat(ada.get("/receipts?subject=" + customer).body().findValuesAsString("source"))
                 .containsExactly("urn:webhook:accounts/b-" + criterion);
@@ -123,8 +123,8 @@ class WebhookTenantIntegrationTests extends AbstractWebhookIntegrationTests {
 
     @Test
     void replayOfARejectionKeepsItsTenant() throws Exception {
-        Response rejected =
-                stripe("accounts/acme", "secret-of-acme", "{\"id\":\"%s\",\"type\":\"tenant.moved\"}".formatted(id));
+        Response rejected = stripe("accounts/acme", "secret-of-acme", """
+                {"id":"%s","type":"tenant.moved"}""".formatted(id));
         contracts.write(
                 "moves",
                 "{ id: moves@1, from: [accounts], types: [tenant.moved], when: [tenant=acme], reads: [{ field: type, type: string }] }");
@@ -138,7 +138,8 @@ class WebhookTenantIntegrationTests extends AbstractWebhookIntegrationTests {
 
     @Test
     void tenantsAddressIsSignedAndCanBeVerified() {
-        String body = "{\"event_id\":\"1\",\"type\":\"payment.updated\"}";
+        String body = """
+                {"event_id":"1","type":"payment.updated"}""";
         String signature = base64Signature("secret-of-acme", "https://hooks.example/webhooks/tills/acme" + body);
         String meta = "/webhooks/pages/acme?hub.mode=subscribe&hub.challenge=123&hub.verify_token=";
 

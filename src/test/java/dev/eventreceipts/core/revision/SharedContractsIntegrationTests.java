@@ -90,7 +90,7 @@ class SharedContractsIntegrationTests {
 
         /** To the others, it now looks like a receiver that was killed or paused. */
         void fallSilent() {
-            running.cancelTasksOf("RevisionCoordinator");
+            running.cancelTasksOf(RevisionCoordinator.class);
         }
 
         @Override
@@ -307,12 +307,14 @@ class SharedContractsIntegrationTests {
     @Test
     void instanceWithoutTheFileValidatesAgainstItsSchema() throws IOException {
         Path schema = Path.of(one.files.path(), "status.json");
-        Files.writeString(schema, "{\"properties\": {\"status\": {\"const\": \"sent\"}}}");
+        Files.writeString(schema, """
+                {"properties": {"status": {"const": "sent"}}}""");
         String contract = contract("strict", 1).replace("version: 1", "version: 1, schema: status.json");
         one.declare("strict", contract);
         assertThat(two.deliver("strict", 1).reason()).isEqualTo("data-violates-schema");
 
-        Files.writeString(schema, "{\"properties\": {\"status\": {\"const\": \"paid\"}}}");
+        Files.writeString(schema, """
+                {"properties": {"status": {"const": "paid"}}}""");
         one.declare("strict", contract);
         assertThat(two.deliver("strict", 1).status()).isEqualTo(201);
 
@@ -324,9 +326,8 @@ class SharedContractsIntegrationTests {
     void schemasOfEarlierRevisionsAreLoadedOnlyForARollback() throws IOException {
         String contract = contract("aging", 1).replace("version: 1", "version: 1, schema: %s.json");
         for (String status : List.of("sent", "lost", "paid")) {
-            Files.writeString(
-                    Path.of(one.files.path(), status + ".json"),
-                    "{\"properties\": {\"status\": {\"const\": \"%s\"}}}".formatted(status));
+            Files.writeString(Path.of(one.files.path(), status + ".json"), """
+                    {"properties": {"status": {"const": "%s"}}}""".formatted(status));
             one.declare("aging", contract.formatted(status));
         }
         assertThat(two.deliver("aging", 1).status()).isEqualTo(201);

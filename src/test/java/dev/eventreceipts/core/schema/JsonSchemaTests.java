@@ -197,9 +197,9 @@ class JsonSchemaTests {
                 {"$schema": "%s", "x-unknown": 1, "examples": {}, "required": [], "properties": {
                   "a": {"uniqueItems": true}, "b": {"enum": [[1]]}, "c": {"format": "date-time"}}}""".formatted(draft);
 
-        assertThat(violations(schema, "{\"a\":[[1],[1.0]],\"b\":[1.0],\"c\":\"yesterday\"}"))
-                .extracting(Violation::location)
-                .containsExactly("/a", "/c");
+        String data = """
+                {"a":[[1],[1.0]],"b":[1.0],"c":"yesterday"}""";
+        assertThat(violations(schema, data)).extracting(Violation::location).containsExactly("/a", "/c");
     }
 
     @ParameterizedTest
@@ -269,7 +269,8 @@ class JsonSchemaTests {
 
     @Test
     void limitOfPatternsAppliesToTheWholeEvent() {
-        String schema = "{\"items\":{\"not\":{\"pattern\":\"(?=a)a*b\"}}}";
+        String schema = """
+                {"items":{"not":{"pattern":"(?=a)a*b"}}}""";
         String item = '"' + "a".repeat(1_000) + '"';
 
         assertTooMuchWork(schema, "[" + (item + ",").repeat(50) + item + "]");

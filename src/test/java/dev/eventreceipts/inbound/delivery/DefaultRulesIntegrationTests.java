@@ -132,7 +132,8 @@ class DefaultRulesIntegrationTests {
                         .status())
                 .isEqualTo(422);
 
-        send("star", "application/json", "{\"schemaVersion\":\"%s\",\"theNote\":\"a\"}".formatted(version));
+        send("star", "application/json", """
+                {"schemaVersion":"%s","theNote":"a"}""".formatted(version));
 
         for (JsonNode incident : running.client().get("/incidents").items()) {
             Response page = running.client()

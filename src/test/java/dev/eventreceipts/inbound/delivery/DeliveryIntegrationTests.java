@@ -88,8 +88,8 @@ class DeliveryIntegrationTests {
             assertThat(first.line()).isEqualTo("201 effect-recorded");
             assertThat(first.headers()).containsEntry("Location", first.at("/receipts/0/href"));
             assertThat(first.at("/receipts/0/key")).isEqualTo("orders-projection@1:urn:checkout:orders:" + id);
-            assertThat(first.body().at("/receipts/0/projection").toString())
-                    .isEqualTo("{\"orderId\":\"order-104\",\"status\":\"paid\"}");
+            assertThat(first.body().at("/receipts/0/projection").toString()).isEqualTo("""
+                    {"orderId":"order-104","status":"paid"}""");
 
             Response duplicate = receiver.binary(id, ReceiverClient.data(1, "paid"));
             assertThat(duplicate.line()).isEqualTo("200 duplicate-or-replay-suppressed");

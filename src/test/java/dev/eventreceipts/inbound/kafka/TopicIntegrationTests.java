@@ -277,8 +277,8 @@ class TopicIntegrationTests {
         records.send(KafkaMessageFactory.createWriter("orders", key).writeBinary(event(id, SOURCE, 1)));
         await().until(() -> awaitOne("/receipts", id).path("outcome").asString().equals("delivered"));
 
-        Response erasure =
-                operator.postJson("/erasures", "{\"text\":\"%s@example.test\",\"reason\":\"test\"}".formatted(id));
+        Response erasure = operator.postJson("/erasures", """
+                {"text":"%s@example.test","reason":"test"}""".formatted(id));
 
         assertThat(erasure.status()).as(erasure.text()).isLessThan(300);
         await().until(() -> running.bean(JdbcTemplate.class)
@@ -421,7 +421,8 @@ class TopicIntegrationTests {
     @Test
     void plainJsonRecordIsReadWithAWebhookDefinition() throws IOException {
         String id = ReceiverClient.newId();
-        byte[] json = "{\"kind\":\"counted\",\"article\":\"tea\"}".getBytes(StandardCharsets.UTF_8);
+        byte[] json = """
+                {"kind":"counted","article":"tea"}""".getBytes(StandardCharsets.UTF_8);
         var record = new ProducerRecord<>("counts", "tea".getBytes(StandardCharsets.UTF_8), json);
         record.headers().add("Count-Id", id.getBytes(StandardCharsets.UTF_8));
         records.send(record);
@@ -528,8 +529,8 @@ class TopicIntegrationTests {
         assertThat(malformed.line()).isEqualTo("422 contract-update-required data-violates-schema");
         assertThat(malformed.at("/rejection")).isNotEmpty();
         assertThat(recorded.line()).isEqualTo("201 effect-recorded");
-        assertThat(recorded.body().at("/receipts/0/projection"))
-                .hasToString("{\"orderId\":\"order-104\",\"status\":\"paid\"}");
+        assertThat(recorded.body().at("/receipts/0/projection")).hasToString("""
+                {"orderId":"order-104","status":"paid"}""");
         assertThat(operator.get("/receipts/" + recorded.at("/receipts/0/id")).at("/event/data_base64"))
                 .isEqualTo(Base64.getEncoder().encodeToString(AVRO));
     }
@@ -553,14 +554,14 @@ class TopicIntegrationTests {
     @Tag("slow")
     void topicGetsARenamedFieldAlsoAtItsOldPlace() {
         String id = ReceiverClient.newId();
-        String data = "{\"schemaVersion\":2,\"orderNumber\":\"A-7\",\"status\":\"paid\"}";
+        String data = """
+                {"schemaVersion":2,"orderNumber":"A-7","status":"paid"}""";
         send(CloudEventBuilder.from(event(id, SOURCE, 2))
                 .withData(data.getBytes(StandardCharsets.UTF_8))
                 .build());
 
-        assertThat(awaitSentOn(id).value())
-                .asString(StandardCharsets.UTF_8)
-                .isEqualTo("{\"schemaVersion\":2,\"orderNumber\":\"A-7\",\"status\":\"paid\",\"orderId\":\"A-7\"}");
+        assertThat(awaitSentOn(id).value()).asString(StandardCharsets.UTF_8).isEqualTo("""
+                {"schemaVersion":2,"orderNumber":"A-7","status":"paid","orderId":"A-7"}""");
     }
 
     /** The topic has a size limit. It is also compacted, so it refuses a record without a key. */
@@ -674,7 +675,7 @@ class TopicIntegrationTests {
         try {
             send(event(id, SOURCE, 1));
             records.flush();
-            running.runTasksOf("TopicReaderManager");
+            running.runTasksOf(TopicReaderManager.class);
 
             await().during(Duration.ofSeconds(2))
                     .until(() -> find("/receipts", id).isEmpty());

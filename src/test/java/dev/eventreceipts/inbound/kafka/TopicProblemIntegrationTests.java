@@ -134,7 +134,7 @@ class TopicProblemIntegrationTests {
     private static void assertThatProblemIsAnIncidentAfterAMinute(String topic, String setting, String advice) {
         try (RunningReceiver receiver =
                 start(OnH2.Database.newDatabase(), "topics." + topic + ".group=absent", setting)) {
-            receiver.cancelTasksOf("TopicReaderManager");
+            receiver.cancelTasksOf(TopicReaderManager.class);
             TopicReaderManager topics = receiver.bean(TopicReaderManager.class);
             topics.checkTopics(Instant.now());
             awaitHeartbeat(receiver);
@@ -174,7 +174,7 @@ class TopicProblemIntegrationTests {
                 OnH2.Database.newDatabase(),
                 "topics.whole.group=without-offset",
                 "spring.kafka.consumer.auto-offset-reset=none")) {
-            receiver.cancelTasksOf("TopicReaderManager");
+            receiver.cancelTasksOf(TopicReaderManager.class);
             TopicReaderManager topics = receiver.bean(TopicReaderManager.class);
             AtomicLong seconds = new AtomicLong();
 
@@ -394,7 +394,7 @@ class TopicProblemIntegrationTests {
         String database = PostgresServer.newDatabase();
         try (RunningReceiver receiver =
                 start(database, "topics.whole.group=first", "topics.grouped.group=first", "topics.grouped.shard=1/2")) {
-            receiver.runTasksOf("TopicReaderManager");
+            receiver.runTasksOf(TopicReaderManager.class);
             await().until(() -> !committed("first-shard-1-of-2").isEmpty());
         }
 
@@ -475,7 +475,7 @@ class TopicProblemIntegrationTests {
     /** Checks the topics again and again, so that the test need not wait for the periodic check. */
     private static void awaitChecked(RunningReceiver receiver, Callable<Boolean> condition) {
         await().pollInterval(Duration.ofSeconds(1)).until(() -> {
-            receiver.runTasksOf("TopicReaderManager");
+            receiver.runTasksOf(TopicReaderManager.class);
             return condition.call();
         });
     }

@@ -48,8 +48,8 @@ public final class GitHubStandIn implements AutoCloseable {
     public record Response(int status, Map<String, String> headers, String body) {
 
         public static Response error(int status, Map<String, String> headers) {
-            return new Response(
-                    status, headers, "{\"message\":\"Failed\",\"documentation_url\":\"https://example.com\"}");
+            return new Response(status, headers, """
+                    {"message":"Failed","documentation_url":"https://example.com"}""");
         }
     }
 

@@ -71,7 +71,7 @@ class RedeliveryIntegrationTests {
         void onlyOneInstanceTakesAStepAndAnotherContinuesTheCheck() {
             List<String> missed = miss(2);
             try (RunningReceiver other = start()) {
-                other.cancelTasksOf("Redeliverer");
+                other.cancelTasksOf(Redeliverer.class);
                 RedeliveryChecks.run(other);
                 assertThat(github.redelivered()).isEqualTo(missed);
                 String next = miss(1).get(0);
@@ -123,7 +123,7 @@ class RedeliveryIntegrationTests {
             database = newDatabase();
             receiver = start();
             RedeliveryChecks.awaitFirstUse(receiver);
-            receiver.cancelTasksOf("Redeliverer");
+            receiver.cancelTasksOf(Redeliverer.class);
             check();
         }
 

@@ -83,7 +83,9 @@ class ComparisonTests {
         ConsumerContract candidate = read(ORDERS.replace("result-version: 1", "result-version: 2")
                 .replace("type: string }", "type: string, pointer: /state }"));
         Comparison comparison = new Comparison(candidate, contract());
-        comparison.addAccepted(event("evt-1", 1, "{\"status\":\"paid\",\"state\":\"PAID\"}"), null, "/events");
+        String data = """
+                {"status":"paid","state":"PAID"}""";
+        comparison.addAccepted(event("evt-1", 1, data), null, "/events");
 
         assertThat(comparison.report().readDifferently().count()).isEqualTo(1);
         assertThat(comparison.report().verdict()).isEqualTo(Result.COMPATIBLE);

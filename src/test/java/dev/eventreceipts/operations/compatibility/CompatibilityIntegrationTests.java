@@ -66,7 +66,8 @@ class CompatibilityIntegrationTests {
 
         private void deliver(int schemaVersion, String field) {
             Map<String, String> headers = EventBuilder.order().source(source).headers();
-            String data = "{\"schemaVersion\":%d,\"orderId\":\"o\",\"%s\":\"paid\"}".formatted(schemaVersion, field);
+            String data = """
+                    {"schemaVersion":%d,"orderId":"o","%s":"paid"}""".formatted(schemaVersion, field);
             assertThat(receiver.post("/events", headers, data).status()).isEqualTo(schemaVersion >= 3 ? 422 : 201);
         }
 

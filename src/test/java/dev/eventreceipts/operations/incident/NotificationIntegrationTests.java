@@ -188,7 +188,8 @@ class NotificationIntegrationTests {
     void silentProducerIsOneIncidentOnBothInstancesAndAfterARestartUntilADuplicateComes(CapturedOutput log)
             throws IOException {
         String title = "ci has sent nothing for more than 2h";
-        String event = "{\"id\":\"once\",\"type\":\"builds.ok\",\"branch\":\"main\"}";
+        String event = """
+                {"id":"once","type":"builds.ok","branch":"main"}""";
         post(TOKEN, event);
         checkForChanges();
         backdate("producer", "failure_until", "name = 'ci'", "3 days"); // Other tests send wrong requests.
@@ -304,7 +305,8 @@ class NotificationIntegrationTests {
     void floodOfIncidentsCausesAtMostTenWarningsAndOneCriticalNotification() {
         for (int i = 0; i < 10; i++) {
             send("flood." + i);
-            post(TOKEN, "{\"id\":\"good-%d\",\"type\":\"flood.ok\",\"branch\":\"main\"}".formatted(i));
+            post(TOKEN, """
+                    {"id":"good-%d","type":"flood.ok","branch":"main"}""".formatted(i));
         }
         eventually(() -> assertThat(messagesAbout("the schema of flood")).hasSize(10));
 
@@ -393,7 +395,8 @@ class NotificationIntegrationTests {
     @Test
     void rotatedSecretIsOneIncidentEverywhereUntilAPersonDismissesIt(CapturedOutput log) throws IOException {
         String title = "A wrong secret has blocked events from ci";
-        String event = "{\"id\":\"rotated\",\"type\":\"builds.ok\",\"branch\":\"main\"}";
+        String event = """
+                {"id":"rotated","type":"builds.ok","branch":"main"}""";
         checkForChanges();
         backdate("producer", "mismatch_until", "name = 'ci'"); // The wrong requests of other tests must not count.
         post(TOKEN, event);
@@ -559,7 +562,7 @@ class NotificationIntegrationTests {
     @Test
     void rejectedCopyIsAnIncidentOnlyIfNoAcceptedCopyFollows(CapturedOutput log) {
         String title = "copies does not accept schema version v1 from pay";
-        List.of(first, second).forEach(each -> each.cancelTasksOf("RejectionResolver"));
+        List.of(first, second).forEach(each -> each.cancelTasksOf(RejectionResolver.class));
         // These are more than one run of the resolver goes through, and their ids are lower than all others.
         PostgresServer.execute(database, """
                 insert into event_receipts_rejection
@@ -586,7 +589,8 @@ class NotificationIntegrationTests {
     }
 
     private static Response sendCopy(String id, int version) {
-        String body = "{\"id\":\"%s\",\"type\":\"copied\",\"version\":\"v%d\"}".formatted(id, version);
+        String body = """
+                {"id":"%s","type":"copied","version":"v%d"}""".formatted(id, version);
         return second.client().post("/webhooks/pay", Map.of("X-Token", TOKEN + "-" + version), body);
     }
 
@@ -656,7 +660,8 @@ class NotificationIntegrationTests {
     }
 
     private static Response send(String type) {
-        return post(TOKEN, "{\"id\":\"%s\",\"type\":\"%s\"}".formatted(ReceiverClient.newId(), type));
+        return post(TOKEN, """
+                {"id":"%s","type":"%s"}""".formatted(ReceiverClient.newId(), type));
     }
 
     private static Response post(String token, String body) {

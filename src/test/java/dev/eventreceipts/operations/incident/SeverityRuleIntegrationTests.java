@@ -115,7 +115,7 @@ class SeverityRuleIntegrationTests {
                 settings.add("--event-receipts.targets." + name + ".idempotent=true");
             }
             running = RunningReceiver.start(newDatabase(), settings.toArray(String[]::new));
-            running.cancelTasksOf("IncidentWatcher"); // The tests decide when a check runs.
+            running.cancelTasksOf(IncidentWatcher.class); // The tests decide when a check runs.
             running.bean(IncidentWatcher.class).run(); // This waits for a check that has already begun.
         }
 

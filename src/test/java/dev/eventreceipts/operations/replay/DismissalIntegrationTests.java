@@ -32,7 +32,8 @@ class DismissalIntegrationTests {
 
             assertThat(act(rejection + "/dismiss", "{\"operator\":\"ada\"}").line())
                     .isEqualTo("400  invalid-parameter");
-            Response dismissed = act(rejection + "/dismiss", "{\"operator\":\"ada\",\"reason\":\"a test order\"}");
+            Response dismissed = act(rejection + "/dismiss", """
+                    {"operator":"ada","reason":"a test order"}""");
 
             assertThat(dismissed.status()).isEqualTo(200);
             assertThat(dismissed.at("/resolution")).isEqualTo("dismissed");

@@ -231,12 +231,13 @@ class EventReplayIntegrationTests {
 
         @Test
         void recordedEventThatTheConsumerRejectsIsStoredOnce() {
-            String deepest =
-                    "{\"schemaVersion\":1,\"status\":\"paid\",\"a\":%s%s}".formatted("[".repeat(63), "]".repeat(63));
+            String deepest = """
+                    {"schemaVersion":1,"status":"paid","a":%s%s}""".formatted("[".repeat(63), "]".repeat(63));
             assertThat(deliver("deep", ReceiverClient.TYPE, deepest).status()).isEqualTo(201);
             writeContract("invoices", 2);
             acceptVersions(1);
-            String body = "{\"events\":{\"consumer\":\"invoices\",\"source\":\"%s\"}}".formatted(source);
+            String body = """
+                    {"events":{"consumer":"invoices","source":"%s"}}""".formatted(source);
 
             awaitState(start(body), "finished");
             JsonNode again = awaitState(start(body), "finished");
@@ -257,7 +258,8 @@ class EventReplayIntegrationTests {
             }
             writeContract("invoices", 1, 2);
             acceptVersions(1, 2);
-            String body = "{\"events\":{\"consumer\":\"invoices\",\"source\":\"%s\",\"schemaVersion\":2}}";
+            String body = """
+                    {"events":{"consumer":"invoices","source":"%s","schemaVersion":2}}""";
 
             JsonNode finished = awaitState(start(body.formatted(source)), "finished");
             assertThat(finished.path("results").toString()).isEqualTo("{\"effect-recorded\":3}");
@@ -320,7 +322,8 @@ class EventReplayIntegrationTests {
 
         /** Like a provider's retry, each attempt differs in a field that nobody reads. */
         private Response deliverAttempt(String id, String status, int attempt) {
-            String data = "{\"schemaVersion\":1,\"status\":\"%s\",\"attempt\":%d}";
+            String data = """
+                    {"schemaVersion":1,"status":"%s","attempt":%d}""";
             return deliver(id, ReceiverClient.TYPE, data.formatted(status, attempt));
         }
 
@@ -341,7 +344,8 @@ class EventReplayIntegrationTests {
         }
 
         private String eventsFor(String consumer, String moreFilters) {
-            return "\"events\":{\"consumer\":\"%s\",\"source\":\"%s\"%s}".formatted(consumer, source, moreFilters);
+            return """
+                    "events":{"consumer":"%s","source":"%s"%s}""".formatted(consumer, source, moreFilters);
         }
 
         /** The ids of the events for which the consumer has a message, in the order of arrival. */

@@ -35,7 +35,8 @@ class RejectionReplayIntegrationTests {
             JsonNode before = receiver.get(rejection).body();
             acceptVersions(1, 2, 3);
 
-            Response replayed = act(rejection + "/replay", "{\"operator\":\"ada\",\"reason\":\"accepts 3 now\"}");
+            Response replayed = act(rejection + "/replay", """
+                    {"operator":"ada","reason":"accepts 3 now"}""");
 
             assertThat(replayed.line()).isEqualTo("201 effect-recorded");
             assertThat(replayed.headers()).containsEntry("Location", replayed.at("/receipts/0/href"));
@@ -165,9 +166,12 @@ class RejectionReplayIntegrationTests {
         @Test
         void auditLogSaysWhoDidWhatAndWhy() {
             String rejection = reject(1).get(0);
-            act(rejection + "/replay", "{\"operator\":\"ada\",\"reason\":\"accepted now?\"}");
-            act(rejection + "/dismiss", "{\"operator\":\"bob\",\"reason\":\"a test\"}");
-            act(rejection + "/dismiss", "{\"operator\":\"eve\",\"reason\":\"too late\"}");
+            act(rejection + "/replay", """
+                    {"operator":"ada","reason":"accepted now?"}""");
+            act(rejection + "/dismiss", """
+                    {"operator":"bob","reason":"a test"}""");
+            act(rejection + "/dismiss", """
+                    {"operator":"eve","reason":"too late"}""");
 
             assertThat(receiver.get("/audit?target=" + rejection).items())
                     .extracting(entry -> "%s %s %s %s"

@@ -87,7 +87,9 @@ class RejectionResolverIntegrationTests {
             writeContract("orders", "order.shipped", 1);
             ContractDirectory.reload(contracts);
 
-            awaitState(start("{\"events\":{\"consumer\":\"orders\",\"source\":\"%s\"}}".formatted(source)), "finished");
+            String request = """
+                    {"events":{"consumer":"orders","source":"%s"}}""".formatted(source);
+            awaitState(start(request), "finished");
 
             assertThat(receiver.get("/receipts?type=order.shipped&source=" + source)
                             .items())

@@ -60,8 +60,10 @@ class RemovedProducerIntegrationTests {
     }
 
     private static String event(String id, String source, String type, String subject) {
-        return "{\"specversion\":\"1.0\",\"id\":\"%s\",\"source\":\"%s\",\"type\":\"%s\",\"subject\":%s}"
-                .formatted(id, source, type, subject == null ? null : '"' + subject + '"');
+        String subjectJson = subject == null ? null : '"' + subject + '"';
+        return """
+                {"specversion":"1.0","id":"%s","source":"%s",\
+                "type":"%s","subject":%s}""".formatted(id, source, type, subjectJson);
     }
 
     private static String replay(RunningReceiver receiver, String rejection) {

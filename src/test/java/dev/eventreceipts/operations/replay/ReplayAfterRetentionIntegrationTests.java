@@ -57,7 +57,7 @@ class ReplayAfterRetentionIntegrationTests {
                 "--event-receipts.targets.new.url=" + target.url());
         receiver = running.client();
         running.cancelTasksOf("RetentionJob");
-        running.cancelTasksOf("RejectionResolver");
+        running.cancelTasksOf(RejectionResolver.class);
     }
 
     @AfterAll

@@ -129,7 +129,8 @@ class ReplayJobIntegrationTests {
             writeContract("invoices", 1);
             acceptVersions(3);
             deliverBatch(3, 3);
-            String filter = "{\"consumer\":\"invoices\",\"source\":\"%s\"}".formatted(source);
+            String filter = """
+                    {"consumer":"invoices","source":"%s"}""".formatted(source);
             String replay = start(selection.formatted(filter) + ",\"rate\":5}");
 
             JsonNode finished = await().until(
@@ -212,7 +213,8 @@ class ReplayJobIntegrationTests {
 
             assertThat(act("/replays/preview", "{" + selection + "}").text())
                     .isEqualTo("{\"total\":13,\"complete\":true,\"results\":{}}");
-            String replay = start("{\"operator\":\"ada\",\"reason\":\"accepts 3 now\"," + selection + "}");
+            String replay = start("""
+                    {"operator":"ada","reason":"accepts 3 now",%s}""".formatted(selection));
             JsonNode finished = awaitState(replay, "finished");
 
             assertThat(finished.path("total").intValue()).isEqualTo(13);
@@ -284,8 +286,8 @@ class ReplayJobIntegrationTests {
             deliverBatch(30, 1);
             writeContract("invoices", 1);
             acceptVersions(1);
-            String replay =
-                    start("{\"events\":{\"consumer\":\"invoices\",\"source\":\"%s\"},\"rate\":1}".formatted(source));
+            String replay = start("""
+                    {"events":{"consumer":"invoices","source":"%s"},"rate":1}""".formatted(source));
             CONTRACTS.delete("invoices");
             acceptVersions(1);
             jdbc.update("update event_receipts_job set created_at = current_timestamp - interval '1' minute");

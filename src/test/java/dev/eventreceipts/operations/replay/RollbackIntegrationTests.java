@@ -410,8 +410,9 @@ class RollbackIntegrationTests {
         }
 
         private Response send(String type, String text, int version) {
-            String body = "{\"id\":\"%s\",\"type\":\"%s\",\"text\":\"%s\",\"version\":%s}"
-                    .formatted(ReceiverClient.newId(), type, text, version);
+            String body = """
+                    {"id":"%s","type":"%s",\
+                    "text":"%s","version":%s}""".formatted(ReceiverClient.newId(), type, text, version);
             return running.client().post("/webhooks/ci", Map.of("X-Token", TOKEN), body);
         }
     }

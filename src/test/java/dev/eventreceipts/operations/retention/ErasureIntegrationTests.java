@@ -189,7 +189,8 @@ class ErasureIntegrationTests {
                     .equals("failed"));
             assertThat(dump()).contains(address, hex(address));
 
-            String meantAsPreview = "{\"preview\":true,\"reason\":\"test\",\"text\":\"" + address + "\"}";
+            String meantAsPreview = """
+                    {"preview":true,"reason":"test","text":"%s"}""".formatted(address);
             assertThat(receiver.postJson("/erasures", meantAsPreview).at("/detail"))
                     .endsWith("unknown member; allowed are id, operator, reason, source, subject, text.");
             Response preview = receiver.postJson("/erasures/preview", "{\"text\":\"" + address + "\"}");
@@ -198,8 +199,8 @@ class ErasureIntegrationTests {
             assertThat(preview.at("/complete")).isEqualTo("true");
             assertThat(preview.body().path("examples")).hasSize(4);
             for (Response each : List.of(preview, erasure)) {
-                assertThat(each.body().path("counts").toString())
-                        .startsWith("{\"events\":4,\"undeliveredMessages\":1,\"rejections\":8,\"openRejections\":7,");
+                assertThat(each.body().path("counts").toString()).startsWith("""
+                        {"events":4,"undeliveredMessages":1,"rejections":8,"openRejections":7,""");
             }
             assertThat(preview.at("/counts/quotes"))
                     .isEqualTo(erasure.at("/counts/quotes"))
@@ -311,7 +312,8 @@ class ErasureIntegrationTests {
         void subjectIsFoundInQuotesIfTheInputCannotBeParsed() {
             String name = newName();
             String other = newName();
-            String truncated = "[{\"subject\":\"%s\",\"data\":\"%s\",";
+            String truncated = """
+                    [{"subject":"%s","data":"%s",""";
             assertThat(receiver.post("/events", BATCH, truncated.formatted("order-31", name))
                             .status())
                     .isEqualTo(400);

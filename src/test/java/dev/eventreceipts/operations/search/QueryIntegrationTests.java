@@ -313,8 +313,8 @@ class QueryIntegrationTests {
             Map<String, String> headers = ReceiverClient.headers(ReceiverClient.newId());
             headers.put("ce-time", "2016-12-31T23:59:60Z");
             headers.put("ce-traceparent", "00-1");
-            String data =
-                    "{ \"schemaVersion\": 1.0, \"orderId\": \"order-104\", \"status\": \"paid\", \"total\": 1e400 }";
+            String data = """
+                    { "schemaVersion": 1.0, "orderId": "order-104", "status": "paid", "total": 1e400 }""";
             Response first = receiver.post("/events", headers, data);
 
             Response receipt = receiver.get(first.at("/receipts/0/href"));

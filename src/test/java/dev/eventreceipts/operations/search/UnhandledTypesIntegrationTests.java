@@ -299,7 +299,8 @@ class UnhandledTypesIntegrationTests {
 
         /** Sends an event without the field {@code branch}, so that each consumer of its type rejects it. */
         private Response send(String id, String type) {
-            String body = "{\"id\":\"%s\",\"type\":\"%s\"}".formatted(id, type);
+            String body = """
+                    {"id":"%s","type":"%s"}""".formatted(id, type);
             return running.client().post("/webhooks/ci", Map.of("X-Token", TOKEN), body);
         }
 

@@ -41,8 +41,8 @@ class IdleIntegrationTests {
             BORROWING_THREADS.clear();
             long start = System.nanoTime();
 
-            deployment.send(
-                    "{\"id\":\"evt_1\",\"type\":\"t1\",\"api_version\":\"2025-03-31.basil\",\"data\":{\"object\":{\"id\":\"in_1\"}}}");
+            deployment.send("""
+                    {"id":"evt_1","type":"t1","api_version":"2025-03-31.basil","data":{"object":{"id":"in_1"}}}""");
             await().pollDelay(Duration.ofSeconds(5))
                     .atMost(Duration.ofSeconds(30))
                     .until(() -> BORROWING_THREADS.contains("outbox-l1"));

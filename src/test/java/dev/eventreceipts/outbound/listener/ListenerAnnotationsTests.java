@@ -218,8 +218,9 @@ class ListenerAnnotationsTests {
     void eventThatMeetsTheConstraintsIsAccepted() {
         application.registerBean(LocalValidatorFactoryBean.class);
 
-        assertThat(verdict(new Reads<Payment>() {}, "{\"amount_paid\":4,\"price\":{\"currency\":\"eur\"}}"))
-                .isInstanceOf(Verdict.Accepted.class);
+        String payment = """
+                {"amount_paid":4,"price":{"currency":"eur"}}""";
+        assertThat(verdict(new Reads<Payment>() {}, payment)).isInstanceOf(Verdict.Accepted.class);
     }
 
     record Fragile(int count) {

@@ -182,8 +182,8 @@ class ListenerRegistryTests {
 
         deliver(books, "2025-09-30.clover", true, "\"id\":\"in_1\",\"amount_paid\":5");
 
-        assertThat(books.received)
-                .containsExactly(new Invoice("in_1", 5, null), "{\"id\":\"in_1\",\"amountPaid\":5,\"number\":null}");
+        assertThat(books.received).containsExactly(new Invoice("in_1", 5, null), """
+                {"id":"in_1","amountPaid":5,"number":null}""");
     }
 
     @ParameterizedTest

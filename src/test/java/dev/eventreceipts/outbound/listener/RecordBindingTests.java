@@ -49,8 +49,8 @@ class RecordBindingTests {
 
         assertThat(accepted.value())
                 .isEqualTo(new Invoice("in_1", 1200, "A-1", Optional.of(Instant.parse("2026-01-01T00:00:00Z"))));
-        assertThat(accepted.projection())
-                .isEqualTo("{\"id\":\"in_1\",\"amountPaid\":1200,\"number\":\"A-1\",\"paidAt\":1767225600}");
+        assertThat(accepted.projection()).isEqualTo("""
+                {"id":"in_1","amountPaid":1200,"number":"A-1","paidAt":1767225600}""");
     }
 
     @Test
@@ -59,9 +59,9 @@ class RecordBindingTests {
 
         assertThat(accept(Invoice.class, "{\"id\":\"in_1\",\"amount_paid\":0}").value())
                 .isEqualTo(expected);
-        assertThat(accept(Invoice.class, "{\"id\":\"in_1\",\"amount_paid\":0,\"number\":null,\"paid_at\":null}")
-                        .value())
-                .isEqualTo(expected);
+        String withNulls = """
+                {"id":"in_1","amount_paid":0,"number":null,"paid_at":null}""";
+        assertThat(accept(Invoice.class, withNulls).value()).isEqualTo(expected);
     }
 
     @Test
@@ -217,7 +217,8 @@ class RecordBindingTests {
     @ValueSource(strings = {"{\"parts\":[{},{}]}", "{\"parts\":[{\"parts\":[{}]}]}", "{\"variants\":{\"a\":{}}}"})
     void absentPropertiesOfNestedRecordsDoNotEnlargeTheProjection(String item) {
         assertThat(accept(Item.class, "{\"parts\":[" + item + "]}").projection())
-                .isEqualTo("{\"description\":null,\"quantity\":null,\"parts\":[" + item + "],\"variants\":null}");
+                .isEqualTo("""
+                        {"description":null,"quantity":null,"parts":[%s],"variants":null}""".formatted(item));
     }
 
     /** Otherwise a retry that omits its nulls would be an identity conflict. */
@@ -239,8 +240,8 @@ class RecordBindingTests {
 
     @Test
     void onlyWhatACopySelectsCounts() {
-        String data = "{\"buyer\":{\"id\":\"b\",\"unread\":\"%s\"},\"lines\":[%s{}]}"
-                .formatted("x".repeat(2_000), "{},".repeat(49));
+        String data = """
+                {"buyer":{"id":"b","unread":"%s"},"lines":[%s{}]}""".formatted("x".repeat(2_000), "{},".repeat(49));
 
         assertThat(accept(Purchase.class, data).value())
                 .isEqualTo(new Purchase(Collections.nCopies(50, new Bought(new Buyer("b")))));

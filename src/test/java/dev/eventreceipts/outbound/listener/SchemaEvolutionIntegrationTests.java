@@ -43,8 +43,10 @@ class SchemaEvolutionIntegrationTests {
     // All of these events have the ordering key "bolt".
     private static final String VERSION_1 = "{\"sku\":\"bolt\",\"count\":10}";
     private static final String RENAMED = "{\"sku\":\"bolt\",\"quantity\":11}";
-    private static final String VERSION_2 = "{\"schemaVersion\":2,\"sku\":\"bolt\",\"stock\":{\"units\":20}}";
-    private static final String VERSION_3 = "{\"schemaVersion\":3,\"sku\":\"bolt\",\"stock\":{\"units\":30}}";
+    private static final String VERSION_2 = """
+            {"schemaVersion":2,"sku":"bolt","stock":{"units":20}}""";
+    private static final String VERSION_3 = """
+            {"schemaVersion":3,"sku":"bolt","stock":{"units":30}}""";
 
     private final String database = PostgresServer.newDatabase();
 

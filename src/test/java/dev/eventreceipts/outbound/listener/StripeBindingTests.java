@@ -133,8 +133,9 @@ class StripeBindingTests {
     }
 
     private static void deliver(Object bean, String version, String object) throws Exception {
-        JsonNode body = JsonValues.parse("{\"id\": \"evt_1\", %s \"data\": {\"object\": %s}}"
-                .formatted(version == null ? "" : "\"api_version\": \"" + version + "\",", object));
+        String apiVersion = version == null ? "" : "\"api_version\": \"" + version + "\",";
+        JsonNode body = JsonValues.parse("""
+                {"id": "evt_1", %s "data": {"object": %s}}""".formatted(apiVersion, object));
         JsonNode named = version == null ? JsonValues.parse("1") : body.get("api_version");
         var event =
                 new EventBuilder().id("evt_1").json(body).schemaVersion(named).build();

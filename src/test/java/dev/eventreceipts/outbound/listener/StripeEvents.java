@@ -57,12 +57,14 @@ public final class StripeEvents {
         String own = subscription.isEmpty() ? "\"subscription\":null" : "\"subscription\":\"" + subscription + "\"";
         String ofLine = own;
         if (!version.endsWith("acacia")) {
-            ofLine = "\"parent\":{\"subscription_item_details\":{\"subscription_item\":\"si_1\", %s}}".formatted(own);
+            ofLine = """
+                    "parent":{"subscription_item_details":{"subscription_item":"si_1", %s}}""".formatted(own);
             own = subscription.isEmpty()
                     ? "\"parent\":null"
                     : "\"parent\":{\"type\":\"subscription_details\", \"subscription_details\":{%s}}".formatted(own);
         }
-        String line = "{\"id\":\"il_1\", \"amount\":1200, \"price\":%s, %s}".formatted(PRICE, ofLine);
+        String line = """
+                {"id":"il_1", "amount":1200, "price":%s, %s}""".formatted(PRICE, ofLine);
         return INVOICE.formatted(id, version, String.join(",", Collections.nCopies(12, line)), options(), own);
     }
 

@@ -572,7 +572,8 @@ class OrderIntegrationTests {
         }
 
         private void erase(String name) {
-            String request = "{\"source\":\"%s\", \"id\":\"%s:%s\", \"reason\":\"asked\"}";
+            String request = """
+                    {"source":"%s", "id":"%s:%s", "reason":"asked"}""";
             receiver.postJson("/erasures", request.formatted(ReceiverClient.SOURCE, key, name));
             awaitState(name, "dismissed");
         }

@@ -304,8 +304,8 @@ class OutboxConsoleIntegrationTests {
                     receiver.items("/rejections", replayed).at("/0/firstSeenAt").asString();
             dismissals.dismissAll(RejectionFilter.ALL.withId(dismissed), "ada", "a test");
             Files.writeString(Path.of(contracts, "late.yaml"), "{ id: late@1, types: [late] }");
-            receiver.postJson(
-                    "/replays", "{\"rejections\":{\"type\":\"late\"},\"operator\":\"bob\",\"reason\":\"wanted\"}");
+            receiver.postJson("/replays", """
+                    {"rejections":{"type":"late"},"operator":"bob","reason":"wanted"}""");
             await().until(() -> !receiver.items("/receipts", replayed).isEmpty());
 
             String event = "/console/event?source=" + ReceiverClient.SOURCE + "&id=";

@@ -56,8 +56,8 @@ class RoutingIntegrationTests {
         }
 
         private void replay(Instant from) {
-            Response started = receiver.postJson(
-                    "/replays", "{\"events\": {\"consumer\": \"billing@1\", \"from\": \"%s\"}}".formatted(from));
+            Response started = receiver.postJson("/replays", """
+                    {"events": {"consumer": "billing@1", "from": "%s"}}""".formatted(from));
             await().until(() -> receiver.get(started.at("/href")).state().equals("finished"));
         }
 

@@ -153,7 +153,7 @@ class ConsumerWorkerIntegrationTests {
         String message = send("late", "late-1", "held-and-down");
         await().until(() -> findIds("old-billing", "late").size() == 1);
         declare("late", "new-mail", "");
-        next.runTasksOf("WorkerManager");
+        next.runTasksOf(WorkerManager.class);
 
         releaseOf("late").complete(null);
 
@@ -175,7 +175,7 @@ class ConsumerWorkerIntegrationTests {
         String message = send(consumer, consumer, "held");
         await().until(() -> findIds(former, consumer).size() == 1);
         declare(consumer, present, "");
-        old.runTasksOf("WorkerManager");
+        old.runTasksOf(WorkerManager.class);
 
         assertThat(update("due_at = now()", consumer, "state = 'sending'")).isOne(); // The lease expires.
 
@@ -193,7 +193,7 @@ class ConsumerWorkerIntegrationTests {
         await().until(() -> workers().isCircuitBreakerOpen("steady"));
 
         declare("steady", "old-mail", "versions: [1, 2]");
-        old.runTasksOf("WorkerManager");
+        old.runTasksOf(WorkerManager.class);
 
         assertThat(workers().isCircuitBreakerOpen("steady")).isTrue();
         releaseOf("steady").complete(null);
@@ -223,7 +223,7 @@ class ConsumerWorkerIntegrationTests {
         List<String> slow = IntStream.range(0, 6)
                 .mapToObj(i -> send("slow", "slow-" + i, "held"))
                 .toList();
-        old.runTasksOf("WorkerManager");
+        old.runTasksOf(WorkerManager.class);
         await().until(() -> findIds("old-handler", "slow").size() >= 2);
 
         awaitOutcome(send("quick", "quick-1", "any"), "delivered");

@@ -76,7 +76,7 @@ class FairnessIntegrationTests {
             awaitCalls("first ordered", OTHER_EVENTS);
 
             try (RunningReceiver second = start(url, "second")) {
-                second.runTasksOf("WorkerManager");
+                second.runTasksOf(WorkerManager.class);
                 awaitCalls("second endless", BACKLOG);
                 awaitCalls("first endless", CALLS.get("first endless") + BACKLOG);
             }

@@ -72,7 +72,8 @@ class AccessTests {
     }
 
     private static int sendSignedWith(String secret) throws Exception {
-        String body = "{\"id\":\"evt_1\",\"type\":\"invoice.paid\"}";
+        String body = """
+                {"id":"evt_1","type":"invoice.paid"}""";
         long now = Instant.now().getEpochSecond();
         String signature = "t=" + now + ",v1=" + Webhook.Util.computeHmacSha256(secret, now + "." + body);
         return client.post(

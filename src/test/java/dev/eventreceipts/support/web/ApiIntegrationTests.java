@@ -295,7 +295,8 @@ class ApiIntegrationTests {
         Response recorded = deliver(id, 1);
         Response rejected = deliver(id, 3);
         Response replay = post("/api/replays", "{\"rejections\": {}, \"operator\": \"ada\"}");
-        post(rejected.at("/rejection") + "/dismiss", "{\"reason\": \"a test\", \"operator\": \"ada\"}");
+        post(rejected.at("/rejection") + "/dismiss", """
+                {"reason": "a test", "operator": "ada"}""");
         String contract =
                 "{ id: new, types: ['*'], result-version: 1, accepts: [{ version: 1 }], reads: [{ field: total, type: number }] }";
         List<Response> responses = List.of(
