@@ -27,7 +27,8 @@ import org.springframework.util.StringUtils;
  * What the page of an event shows, and which buttons it offers to an administrator.
  *
  * @param opened the rejection that the operator has opened; null on the page of a receipt
- * @param outcomes one for each consumer, beginning with the one that the headline names
+ * @param outcomes one for each consumer, and one without a consumer if validation has rejected the event. The headline
+ *     names the first
  * @param seenAt the database's time before the messages were read
  */
 record EventPageModel(

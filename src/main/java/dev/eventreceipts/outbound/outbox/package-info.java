@@ -3,8 +3,8 @@
  * its order and the consumer's pause. All SQL for these tables is here. The package {@code worker} sends the messages,
  * and {@code operations.message} shows them to operators.
  *
- * <p>The consumer is the outbox's only key. A message does not name its target, so it goes to whichever target the
- * consumer's active contract names when a worker leases it.
+ * <p>A message belongs to its consumer. It does not name its target, so it goes to whichever target the consumer's
+ * active contract names when a worker leases it.
  *
  * <pre>
  * pending --lease--&gt; sending --+--&gt; confirmed  the target has processed it
@@ -37,7 +37,7 @@
  *       is being sent.
  *   <li>{@code head_of} holds the ordering key while the message is its head. Only the head can be leased.
  *   <li>{@code check_at} asks the {@link Sequencer} to check the key at that time. The check ends this message's turn,
- *       if it was the head, and makes the first waiting message the head, if the key then has none.
+ *       if it was the head, and makes the oldest waiting message the head, if the key then has none.
  * </ul>
  *
  * <p>In a message without an ordering key, {@code head_of} and {@code check_at} are always null, and a pending message
