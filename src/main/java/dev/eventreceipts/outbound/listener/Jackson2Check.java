@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeanUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.util.Assert;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DeserializationContext;
@@ -158,11 +159,14 @@ final class Jackson2Check {
                 .formatted(replacement.getSimpleName(), place, replacement.getName(), argument));
     }
 
+    /** Asks for one class, because {@code annotations()} of Jackson 3.0 fails for a member without annotations. */
     private static Optional<Annotation> find(Annotated annotated, String className) {
-        return annotated
-                .annotations()
-                .filter(annotation -> annotation.annotationType().getName().equals(className))
-                .findFirst();
+        if (!ClassUtils.isPresent(className, null)) {
+            return Optional.empty();
+        }
+        Class<? extends Annotation> type =
+                ClassUtils.resolveClassName(className, null).asSubclass(Annotation.class);
+        return Optional.ofNullable(annotated.getAnnotation(type));
     }
 
     private static boolean namesOwnClass(Annotation annotation, String... attributes) {
