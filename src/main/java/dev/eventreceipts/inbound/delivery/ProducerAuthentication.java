@@ -165,18 +165,17 @@ public class ProducerAuthentication {
     /**
      * Rejects requests from other machines, and those that a page of another site has made a local browser send. The
      * standalone program accepts deliveries through a tunnel on this machine, so that developers can try webhooks,
-     * unless they come from a browser (which sends {@code Origin}). An application that embeds the library may be
-     * public, so it accepts no tunnel.
+     * unless they come from a browser. An application that embeds the library may be public, so it accepts no tunnel.
      */
     private void requireLocalSender(HttpServletRequest request) {
-        boolean allowsTunnel = host.isStandalone()
-                && request.getHeader(HttpHeaders.ORIGIN) == null
-                && request.getRemoteAddr().equals(request.getLocalAddr());
+        boolean isBrowser = RequestOrigin.isBrowser(request);
+        boolean allowsTunnel =
+                host.isStandalone() && !isBrowser && request.getRemoteAddr().equals(request.getLocalAddr());
         ProblemType.FORBIDDEN.throwIf(
                 !allowsTunnel && RequestOrigin.isOtherMachine(request),
                 "Without event-receipts.producers, only programs on this machine may send events.");
         ProblemType.FORBIDDEN.throwIf(
-                RequestOrigin.isOtherSite(request),
+                isBrowser && RequestOrigin.isOtherSite(request),
                 "Without event-receipts.producers, web pages of other sites may not send events. Send them from a"
                         + " program, without the headers Origin and Sec-Fetch-Site.");
     }

@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.springframework.http.HttpHeaders;
 import org.springframework.web.cors.CorsUtils;
 
 /** Determines where a request comes from, by its headers and IP addresses. It ignores credentials. */
@@ -51,6 +52,16 @@ public final class RequestOrigin {
         } catch (UnknownHostException e) {
             return "";
         }
+    }
+
+    /**
+     * Whether a browser has sent this POST request. A browser's {@code Origin} is a URL or {@code null} (RFC 6454,
+     * section 6.2). A sender of CloudEvents may put its DNS name there instead, such as {@code eventgrid.azure.net}.
+     */
+    public static boolean isBrowser(HttpServletRequest request) {
+        String origin = request.getHeader(HttpHeaders.ORIGIN);
+        return request.getHeader("Sec-Fetch-Site") != null
+                || (origin != null && (origin.contains(":") || origin.equals("null")));
     }
 
     /**

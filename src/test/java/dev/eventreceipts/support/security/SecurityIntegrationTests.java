@@ -574,9 +574,9 @@ class SecurityIntegrationTests {
             assertThat(receiver.get(rejections).body().path("items")).isEmpty();
         }
 
-        /** The first request is from Node's {@code fetch}, and the second from the receiver's own page of the API. */
+        /** The requests are from Node's {@code fetch}, Azure Event Grid, and the receiver's own page of the API. */
         @ParameterizedTest
-        @CsvSource({"Sec-Fetch-Mode, cors", "Sec-Fetch-Site, same-origin"})
+        @CsvSource({"Sec-Fetch-Mode, cors", "Origin, eventgrid.azure.net", "Sec-Fetch-Site, same-origin"})
         void programsAndOwnPagesStillDeliver(String header, String value) {
             Map<String, String> headers =
                     EventBuilder.order().id(ReceiverClient.newId()).headers();
@@ -594,6 +594,10 @@ class SecurityIntegrationTests {
             String client = "X-Forwarded-For: 192.0.2.1";
             assertThat(status("POST", "/events", host, client, "Content-Length: 0"))
                     .isEqualTo(400);
+            assertThat(status("POST", "/events", host, client, "Origin: eventgrid.azure.net", "Content-Length: 0"))
+                    .isEqualTo(400);
+            assertThat(status("POST", "/events", host, client, "Origin: null", "Content-Length: 0"))
+                    .isEqualTo(403);
             assertThat(status("GET", "/receipts", "Host: localhost", client)).isEqualTo(403);
             assertThat(status("GET", "/receipts", "Host: 203.0.113.7")).isEqualTo(403);
         }
