@@ -82,6 +82,7 @@ class MixedTrafficIntegrationTests {
         declare("mail", "shared", "1");
         running = RunningReceiver.start(
                 url,
+                "--spring.threads.virtual.enabled=false", // countThreadsIn does not see virtual threads.
                 "--event-receipts.contracts=" + contracts.path(),
                 "--event-receipts.targets.service.url=" + target.url(),
                 "--event-receipts.targets.service.idempotent=false");
