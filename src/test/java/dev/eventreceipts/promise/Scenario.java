@@ -274,8 +274,13 @@ final class Scenario implements AutoCloseable {
                 events.stream().map(event -> json(event, event == invalid ? "" : Target.keyOf(event.id()))));
 
         if (isAcknowledged(invalid)) { // Each event has its own outcome.
+            if (response.status() != 200) {
+                assertThat(events)
+                        .as("only the rejection of an erased event is not stored, and so not acknowledged")
+                        .anyMatch(event -> model.isErased(event.id()));
+            }
             for (int i = 0; i < events.size(); i++) {
-                JsonNode item = response.items().at("/" + i);
+                JsonNode item = response.body().at("/items/" + i);
                 if (events.get(i) == invalid) {
                     assertThat(item.path("reason").asString()).isEqualTo("missing-subject");
                     model.storeInvalid(invalid);
