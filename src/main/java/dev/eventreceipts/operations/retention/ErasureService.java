@@ -7,6 +7,7 @@ import dev.eventreceipts.operations.retention.ErasureView.Counts;
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.host.Deadline;
 import dev.eventreceipts.support.job.Job;
 import dev.eventreceipts.support.job.JobKind;
 import dev.eventreceipts.support.job.JobRequest;
@@ -92,12 +93,19 @@ public class ErasureService implements JobKind<Criterion> {
         }
     }
 
+    /**
+     * Searches each table for its own time, plus the time that the earlier tables have not used. A small database is
+     * therefore searched completely despite a delay, such as the half second in which Hibernate loads its query parser.
+     */
     public ErasureView.Preview preview(Erasure.Scope scope) {
         Findings found = new Findings(Criterion.from(scope));
         boolean isComplete = true;
         boolean hasAllUndelivered = true;
+        Deadline deadline = Deadline.PASSED;
         for (Table table : TABLES) {
-            Duration time = searchInPreview.getOrDefault(table, SEARCH_IN_STEP);
+            Duration unused = Duration.ofNanos(Math.max(0, deadline.remainingNanos()));
+            Duration time = searchInPreview.getOrDefault(table, SEARCH_IN_STEP).plus(unused);
+            deadline = Deadline.after(time);
             if (eraser.search(table, Eraser.HIGHEST_KEY, found, time, MAX_FINDINGS_IN_PREVIEW) != null) {
                 isComplete = false;
                 hasAllUndelivered &= eraser.searchUndelivered(table, found, SEARCH_OF_UNDELIVERED);

@@ -408,6 +408,26 @@ class ErasureIntegrationTests {
         }
 
         @Test
+        void previewGivesTheTimeThatOneTableLeavesToTheNext() {
+            String name = newName();
+            for (int i = 0; i < 3; i++) {
+                send(ReceiverClient.newId(), "unknown", "charge", stripe(name));
+            }
+            ErasureService erasures = running.bean(ErasureService.class);
+            Object times = ReflectionTestUtils.getField(erasures, "searchInPreview");
+            var onlyEvents = Map.of(Eraser.Table.EVENTS, Duration.ofMinutes(1), Eraser.Table.REJECTIONS, Duration.ZERO);
+            ReflectionTestUtils.setField(erasures, "searchInPreview", onlyEvents);
+            try {
+                ErasureView.Preview preview = erasures.preview(Erasure.Scope.byText(name));
+
+                assertThat(preview.complete()).as("complete").isTrue();
+                assertThat(preview.counts().rejections()).isEqualTo(3);
+            } finally {
+                ReflectionTestUtils.setField(erasures, "searchInPreview", times);
+            }
+        }
+
+        @Test
         void searchWithoutTimeStopsAfterEachRowAndSkipsNone() {
             String name = newName();
             for (int i = 0; i < 3; i++) {
