@@ -153,7 +153,8 @@ class Eraser {
      */
     @Nullable
     UUID search(Table table, UUID before, Findings found, Duration time, int enough) {
-        // The time starts once the first page has been read. Otherwise a slow database would allow one row per page.
+        // The time starts after the first row. Otherwise a slow query, or the half second in which Hibernate loads its
+        // query parser, would end the search at that row.
         Supplier<Deadline> deadline = SingletonSupplier.of(() -> Deadline.after(time));
         Criterion criterion = found.criterion;
         UUID key = before;
@@ -190,9 +191,9 @@ class Eraser {
         for (int start = 0; start < ids.size(); start += LARGE_ROWS) {
             List<UUID> some = ids.subList(start, Math.min(ids.size(), start + LARGE_ROWS));
             if (table == Table.EVENTS) {
-                searchRows(findReceipts(some), deadline, receipt -> addIfMatching(receipt, found));
+                searchRows(findReceipts(some), () -> deadline, receipt -> addIfMatching(receipt, found));
             } else {
-                searchRows(some, deadline, id -> addRejection(id, found));
+                searchRows(some, () -> deadline, id -> addRejection(id, found));
             }
             if (deadline.hasPassed()) {
                 return false;
@@ -241,7 +242,7 @@ class Eraser {
                 ? ledgerErasure.findEventsOfSubjectBefore(criterion.subject(), before, LARGE_ROWS)
                 : ledgerErasure.findEventsBefore(before, LARGE_ROWS);
         List<UUID> matching = new ArrayList<>();
-        int searched = searchRows(rows, deadline.get(), event -> {
+        int searched = searchRows(rows, deadline, event -> {
             if (criterion.matches(event)) {
                 add(event, found);
                 matching.add(event.contentId());
@@ -294,7 +295,7 @@ class Eraser {
      */
     private @Nullable UUID searchRejections(UUID before, Findings found, Supplier<Deadline> deadline) {
         List<UUID> ids = rejectionRetention.findIdsBefore(before, LARGE_ROWS);
-        int searched = searchRows(ids, deadline.get(), id -> addRejection(id, found));
+        int searched = searchRows(ids, deadline, id -> addRejection(id, found));
         return lastKey(ids, searched, LARGE_ROWS, id -> id);
     }
 
@@ -343,7 +344,7 @@ class Eraser {
         // Skip the targets' responses to events that have been found. An erasure removes those responses together with
         // their events, so a preview must not count them again.
         Set<UUID> erased = found.receipts.stream().map(OldReceipt::id).collect(Collectors.toSet());
-        int searched = searchRows(rows, deadline.get(), row -> {
+        int searched = searchRows(rows, deadline, row -> {
             if (row.text() != null && !erased.contains(row.id()) && found.criterion.isIn(row.text())) {
                 found.redactions.add(() -> table.redact(row, found.criterion::redact));
             }
@@ -356,12 +357,12 @@ class Eraser {
      *
      * @return how many rows were searched
      */
-    private static <T> int searchRows(List<T> rows, Deadline deadline, Consumer<T> search) {
+    private static <T> int searchRows(List<T> rows, Supplier<Deadline> deadline, Consumer<T> search) {
         int searched = 0;
         for (T row : rows) {
             search.accept(row);
             searched++;
-            if (deadline.hasPassed()) {
+            if (deadline.get().hasPassed()) {
                 break;
             }
         }

@@ -93,10 +93,7 @@ public class ErasureService implements JobKind<Criterion> {
         }
     }
 
-    /**
-     * Searches each table for its own time, plus the time that the earlier tables have not used. A small database is
-     * therefore searched completely despite a delay, such as the half second in which Hibernate loads its query parser.
-     */
+    /** Searches each table for its own time, plus the time that the earlier tables have not used. */
     public ErasureView.Preview preview(Erasure.Scope scope) {
         Findings found = new Findings(Criterion.from(scope));
         boolean isComplete = true;

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.Erasure;
 import dev.eventreceipts.core.cloudevent.Fingerprint;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.fixtures.Browsers;
 import dev.eventreceipts.fixtures.EventBuilder;
@@ -16,6 +17,7 @@ import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.outbound.listener.StripeEvents;
+import dev.eventreceipts.support.host.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,9 +29,11 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.htmlunit.WebClient;
 import org.htmlunit.html.DomElement;
 import org.htmlunit.html.HtmlInput;
@@ -40,6 +44,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.util.ReflectionTestUtils;
 
@@ -424,6 +429,33 @@ class ErasureIntegrationTests {
                 assertThat(preview.counts().rejections()).isEqualTo(3);
             } finally {
                 ReflectionTestUtils.setField(erasures, "searchInPreview", times);
+            }
+        }
+
+        @Test
+        void slowFirstRowDoesNotUseUpTheTimeOfASearch() {
+            for (int i = 0; i < 2; i++) {
+                send(ReceiverClient.newId(), "unknown", "charge", stripe("somebody else"));
+            }
+            Duration time = Duration.ofMillis(500);
+            Eraser eraser = running.bean(Eraser.class);
+            Object rejections = running.bean(RejectionRepository.class);
+            AtomicInteger rowsRead = new AtomicInteger();
+            ProxyFactory slowAtFirst = new ProxyFactory(rejections);
+            slowAtFirst.addAdvice((MethodInterceptor) call -> {
+                if (rowsRead.incrementAndGet() == 1) {
+                    await().until(Deadline.after(time)::hasPassed);
+                }
+                return call.proceed();
+            });
+            ReflectionTestUtils.setField(eraser, "rejections", slowAtFirst.getProxy());
+            try {
+                var found = new Eraser.Findings(Criterion.from(Erasure.Scope.byText(newName())));
+                eraser.search(Eraser.Table.REJECTIONS, Eraser.HIGHEST_KEY, found, time, 100);
+
+                assertThat(rowsRead).hasValueGreaterThan(1);
+            } finally {
+                ReflectionTestUtils.setField(eraser, "rejections", rejections);
             }
         }
 
