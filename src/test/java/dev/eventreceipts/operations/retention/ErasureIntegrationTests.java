@@ -17,7 +17,6 @@ import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.outbound.listener.StripeEvents;
-import dev.eventreceipts.support.host.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -444,7 +443,7 @@ class ErasureIntegrationTests {
             ProxyFactory slowAtFirst = new ProxyFactory(rejections);
             slowAtFirst.addAdvice((MethodInterceptor) call -> {
                 if (rowsRead.incrementAndGet() == 1) {
-                    await().until(Deadline.after(time)::hasPassed);
+                    Thread.sleep(time.toMillis()); // The time limit itself must pass.
                 }
                 return call.proceed();
             });
