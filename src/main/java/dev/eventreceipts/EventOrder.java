@@ -6,7 +6,7 @@ import java.util.Locale;
 /**
  * The order in which a consumer receives events that have the same source and {@linkplain WebhookListener#key() key}.
  * In every mode, at most one such event is processed at a time, across all instances. Events with other keys are not
- * delayed.
+ * delayed. For {@link #ONCE}, the event's type is part of the key.
  */
 public enum EventOrder {
     /**
@@ -27,7 +27,22 @@ public enum EventOrder {
      * An event whose time has no fraction is never superseded within the same second. A time after the event's arrival
      * counts as that arrival. Use this mode if every event carries the complete state of an object.
      */
-    LATEST;
+    LATEST,
+
+    /**
+     * Only the first event with the same source, <em>type</em> and key is processed. Use this mode if a producer may
+     * repeat an event under a new id, and if the key names something that happens only once, such as the payment of an
+     * invoice.
+     *
+     * <p>Later copies wait as under {@link #STRICT} while the first event is retrying, failed or uncertain, and are
+     * skipped as superseded once it has been delivered. If it is dismissed instead, the next copy is processed. An
+     * event of another type is never skipped and does not wait, even if it has the same key.
+     *
+     * <p>Only events that were recorded under this mode and key count, and only as long as their receipts are kept. An
+     * event that lacks a part of its key is rejected. Startup fails if this mode is combined with a pattern among the
+     * types, or with {@link WebhookListener#orderBy()}.
+     */
+    ONCE;
 
     /** Returns the name that contract files use, such as {@code one-at-a-time}. */
     @JsonValue

@@ -148,11 +148,13 @@ public @interface WebhookListener {
 
     /**
      * The ordering key. Events with the same source and key are handled one at a time. For Kafka records with the key
-     * {@code partitionkey} and {@link EventOrder#STRICT}, the source does not count.
+     * {@code partitionkey} and {@link EventOrder#STRICT}, the source does not count. A key may have several parts, as
+     * in {@code key = {"orderId", "status"}}. Two events then have the same key only if all parts are equal.
      *
-     * @return the name of a record component, {@code subject}, or the name of an extension; empty for no ordering
+     * @return for each part, the name of a record component, {@code subject}, or the name of an extension; empty for no
+     *     ordering
      */
-    String key() default "";
+    String[] key() default {};
 
     /**
      * The order in which events with the same {@link #key} are handled.
@@ -163,8 +165,8 @@ public @interface WebhookListener {
 
     /**
      * A sequence number, such as a revision, by which events with the same {@link #key} are ordered instead of by their
-     * time. Cannot be combined with {@link EventOrder#STRICT}. Declare a numeric timestamp as a {@code long}, because
-     * any type but an integer fails startup.
+     * time. Cannot be combined with {@link EventOrder#STRICT} or {@link EventOrder#ONCE}. Declare a numeric timestamp
+     * as a {@code long}, because any type but an integer fails startup.
      *
      * @return the name of an integer component of the record; empty to order by time
      */

@@ -60,6 +60,7 @@ record BacklogView(Backlog backlog, Instant seenAt) {
                 (cause.consumer() + outcome.name() + cause.result()).hashCode(),
                 hasTarget() && !isCoveredByRetryAll,
                 /* isMain= */ false,
+                backlog.skipsCopies(),
                 seenAt);
     }
 

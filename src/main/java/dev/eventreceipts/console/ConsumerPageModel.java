@@ -58,7 +58,13 @@ record ConsumerPageModel(
 
         public DecisionButtons buttons() {
             return new DecisionButtons(
-                    outcome, "selected", "selected", view.hasTarget(), /* isMain= */ false, view.seenAt());
+                    outcome,
+                    "selected",
+                    "selected",
+                    view.hasTarget(),
+                    /* isMain= */ false,
+                    view.backlog().skipsCopies(),
+                    view.seenAt());
         }
     }
 }

@@ -1,7 +1,9 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.ledger.EventOutcome;
+import dev.eventreceipts.operations.message.DecisionService;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The buttons with which an operator decides about unfinished events.
@@ -10,9 +12,21 @@ import java.time.Instant;
  * @param what follows the verb on each button, such as "3 failed events"
  * @param key makes the id of the reason's field unique in its page
  * @param isMain whether a retry is the main action of the page
+ * @param skipsCopies whether the consumer's active contract has the order {@code once}
  * @param seenAt the database's time when the page was read
  */
-record DecisionButtons(String outcome, String what, Object key, boolean offersRetry, boolean isMain, Instant seenAt) {
+record DecisionButtons(
+        String outcome,
+        String what,
+        Object key,
+        boolean offersRetry,
+        boolean isMain,
+        boolean skipsCopies,
+        Instant seenAt) {
+
+    public @Nullable String dismissWarning() {
+        return skipsCopies ? DecisionService.DISMISS_WARNING : null;
+    }
 
     public boolean isUncertain() {
         return outcome.equals(EventOutcome.UNCERTAIN.toString());

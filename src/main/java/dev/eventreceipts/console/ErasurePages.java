@@ -1,10 +1,14 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.Erasure;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.operations.message.DecisionService;
 import dev.eventreceipts.operations.retention.ErasureService;
+import dev.eventreceipts.operations.retention.ErasureView;
 import dev.eventreceipts.support.security.CurrentOperator;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
@@ -20,9 +24,11 @@ import org.springframework.web.bind.annotation.RequestParam;
 class ErasurePages {
 
     private final ErasureService erasures;
+    private final ContractRegistry contracts;
 
-    ErasurePages(ErasureService erasures) {
+    ErasurePages(ErasureService erasures, ContractRegistry contracts) {
         this.erasures = erasures;
+        this.contracts = contracts;
     }
 
     record Form(
@@ -45,11 +51,24 @@ class ErasurePages {
     @PostMapping("/console/erasures/preview")
     String preview(Form form, Model model) {
         try {
-            model.addAttribute("preview", erasures.preview(form.toScope()));
+            ErasureView.Preview preview = erasures.preview(form.toScope());
+            model.addAttribute("preview", preview).addAttribute("dismissWarning", dismissWarning(preview));
         } catch (ProblemException e) {
             model.addAttribute("error", e.getBody().getDetail());
         }
         return list(model);
+    }
+
+    /**
+     * Warns that the erasure may release a copy, if it dismisses messages and a consumer has the order {@code once}.
+     */
+    private @Nullable String dismissWarning(ErasureView.Preview preview) {
+        List<String> skipping = contracts.freshIfAvailable().consumersThatSkipCopies();
+        boolean mayDismiss = preview.counts().undeliveredMessages() > 0 || !preview.undeliveredComplete();
+        return mayDismiss && !skipping.isEmpty()
+                ? "The erasure dismisses undelivered messages, including those of %s. %s"
+                        .formatted(String.join(", ", skipping), DecisionService.DISMISS_WARNING)
+                : null;
     }
 
     @PostMapping("/console/erasures")

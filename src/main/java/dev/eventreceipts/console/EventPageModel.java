@@ -59,7 +59,7 @@ record EventPageModel(
             case PENDING -> "Pending for " + consumer;
             case DISMISSED -> "Dismissed for " + consumer;
             case DELIVERED -> "Delivered to " + consumer;
-            case SUPERSEDED -> "Superseded by a newer event for " + consumer;
+            case SUPERSEDED -> "Superseded by another event for " + consumer;
             case RECORDED -> "Recorded for " + consumer;
             case FILTERED -> "Filtered by " + consumer;
             case UNHANDLED -> "No consumer subscribed to this type when it arrived";
@@ -93,7 +93,8 @@ record EventPageModel(
     public DecisionButtons buttonsFor(ShownMessage shown) {
         OutboxMessage message = shown.message;
         boolean isMain = shown.equals(messages.get(0));
-        return new DecisionButtons(message.outcome().toString(), "", message.id(), shown.canSend, isMain, seenAt);
+        return new DecisionButtons(
+                message.outcome().toString(), "", message.id(), shown.canSend, isMain, shown.skipsCopies, seenAt);
     }
 
     /**
@@ -159,8 +160,16 @@ record EventPageModel(
      *
      * @param destination the listener method, URL or topic to which the message is sent
      * @param canSend whether the event still has its data, and the consumer has a target
+     * @param skipsCopies whether the consumer's active contract has the order {@code once}
+     * @param deliveredInstead the message of which this one is a skipped copy; null if none is found
      */
-    record ShownMessage(OutboxMessage message, String destination, boolean canSend, boolean isPaused) {
+    record ShownMessage(
+            OutboxMessage message,
+            String destination,
+            boolean canSend,
+            boolean isPaused,
+            boolean skipsCopies,
+            @Nullable OutboxMessage deliveredInstead) {
 
         /** Explains why the message has not been sent, unless it waits for the time of its next attempt. */
         public @Nullable String describeState() {
@@ -169,7 +178,10 @@ record EventPageModel(
                 case WAITING -> isPaused ? paused : "Another event with the same key goes first.";
                 case PENDING -> isPaused ? paused : null;
                 case SENDING -> "An attempt is running.";
-                case SUPERSEDED -> "It was not sent, because a newer event with the same key had been delivered.";
+                case SUPERSEDED ->
+                    message.isSkippedCopy()
+                            ? "It was not sent, because an event with the same type and key had been delivered."
+                            : "It was not sent, because a newer event with the same key had been delivered.";
                 case FAILED, UNCERTAIN, CONFIRMED, DISMISSED ->
                     canSend
                             ? "It is not retried unless an administrator decides so."
@@ -178,6 +190,9 @@ record EventPageModel(
         }
 
         public @Nullable String retryWarning() {
+            if (canSend && message.isSkippedCopy()) {
+                return "Retry sends this event too. If it is a copy of the delivered event, that repeats the effect.";
+            }
             return canSend && message.mayHaveArrived() ? DecisionService.RETRY_WARNING : null;
         }
 

@@ -74,7 +74,11 @@ record ConsumerOutcome(
         return switch (state) {
             case CONFIRMED -> new ConsumerOutcome(event, consumer, Kind.DELIVERED, "");
             case SUPERSEDED ->
-                new ConsumerOutcome(event, consumer, Kind.SUPERSEDED, "A newer event with the same key was delivered.");
+                new ConsumerOutcome(
+                        event,
+                        consumer,
+                        Kind.SUPERSEDED,
+                        "Another event with the same key was delivered: a newer one (order LATEST), or an earlier copy (order ONCE).");
             case DISMISSED ->
                 new ConsumerOutcome(event, consumer, Kind.DISMISSED, "Perhaps the test that sent it has ended.");
             default -> new ConsumerOutcome(event, consumer, Kind.FAILED, withoutFrames(answer));

@@ -56,8 +56,8 @@ public final class DeliveryAssert extends AbstractAssert<DeliveryAssert, Deliver
     }
 
     /**
-     * Verifies that the listener was not called because it uses {@code EventOrder.LATEST} and has already handled a
-     * newer event with the same key.
+     * Verifies that the listener was not called because it has already handled another event with the same key: a newer
+     * one with {@code EventOrder.LATEST}, or one of the same type with {@code EventOrder.ONCE}.
      *
      * @param listener the listener's id
      * @return this assertion

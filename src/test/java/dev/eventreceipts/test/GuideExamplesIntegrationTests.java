@@ -82,6 +82,19 @@ class GuideExamplesIntegrationTests {
             jdbc.update("update article set cents = ? where id = ?", price.cents(), price.article());
         }
 
+        record Invoice(String id, long amountPaid) {}
+
+        @WebhookListener(
+                id = "payments",
+                from = "stripe",
+                type = "invoice.paid",
+                versions = "*",
+                key = "subject",
+                order = EventOrder.ONCE)
+        void book(Invoice invoice) {
+            jdbc.update("insert into payment values (?, ?)", invoice.id(), invoice.amountPaid());
+        }
+
         record Changed(String id) {}
 
         @WebhookListener(
@@ -143,6 +156,18 @@ class GuideExamplesIntegrationTests {
                 .isSupersededFor("prices");
 
         assertThat(jdbc.queryForList("select cents from article", Long.class)).containsExactly(900L);
+    }
+
+    @Test
+    @Sql(statements = "create table payment (invoice varchar(20), cents bigint)")
+    void invoiceIsBookedOnceAlthoughStripeSendsTwoEvents() {
+        String json = """
+                {"id": "%s", "type": "invoice.paid", "data": {"object": {"id": "in_1", "amount_paid": 1200}}}""";
+
+        assertThat(webhooks.send("stripe", json.formatted("evt_4"))).isDeliveredTo("payments");
+        assertThat(webhooks.send("stripe", json.formatted("evt_5"))).isSupersededFor("payments");
+
+        assertThat(jdbc.queryForList("select cents from payment", Long.class)).containsExactly(1200L);
     }
 
     @Test

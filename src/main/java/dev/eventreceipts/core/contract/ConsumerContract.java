@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.contract;
 
+import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.core.cloudevent.OwnEvents;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
@@ -52,7 +53,11 @@ public record ConsumerContract(
         ContractChecks.require(resultVersion > 0, "/result-version", "must be a whole number from 1");
         parts.forEach(ContractPart::checkConditions);
         if (order != null) {
-            parts.forEach(part -> order.check(part.reads()));
+            parts.forEach(order::check);
+            ContractChecks.require(
+                    order.mode() != EventOrder.ONCE || deliverTo != null,
+                    "/order/mode",
+                    "once needs a target, because it skips the copies of a delivered event. Add deliver-to");
         }
     }
 
@@ -103,6 +108,11 @@ public record ConsumerContract(
             return Optional.ofNullable(accepted.key()).map(Ordering.Key::value);
         }
         return Optional.empty();
+    }
+
+    /** Whether this consumer has the order {@code once}, and therefore skips the copies of a delivered event. */
+    public boolean skipsCopies() {
+        return order != null && order.mode() == EventOrder.ONCE;
     }
 
     /** The event types of all parts; one that ends in {@code *} is a prefix. */

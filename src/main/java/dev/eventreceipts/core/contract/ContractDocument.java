@@ -88,7 +88,7 @@ record ContractDocument(
         });
         Ordering order = later.order();
         ContractChecks.require(
-                order == null || one.readsField(order.key()) == other.readsField(order.key()),
+                order == null || order.findKeyReadByOnlyOne(one, other).isEmpty(),
                 "/order/key",
                 "names a field that only some documents read. Add the field to the reads of each document");
     }

@@ -31,6 +31,14 @@ public record Contracts(List<ConsumerContract> all) {
                 .toList();
     }
 
+    /** The ids of the consumers that have the order {@code once}. */
+    public List<String> consumersThatSkipCopies() {
+        return all.stream()
+                .filter(ConsumerContract::skipsCopies)
+                .map(ConsumerContract::id)
+                .toList();
+    }
+
     /**
      * The verdict of each consumer that subscribes to the event; empty where none does.
      *

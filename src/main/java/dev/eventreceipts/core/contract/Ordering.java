@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.contract;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.core.cloudevent.Reason;
@@ -8,31 +9,44 @@ import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.Binding.Found;
 import dev.eventreceipts.core.schema.InvalidContractException;
 import io.swagger.v3.oas.annotations.media.Schema;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
  * The {@code order} of a contract: how events with the same key, such as a customer's id, are ordered for delivery.
  *
- * @param key a field that the consumer reads; or else {@code subject}, or the name of an extension
+ * @param key the parts of the key. Each is a field that the consumer reads; or else {@code subject}, or the name of an
+ *     extension
  * @param by an integer field by which events are sorted instead of by their time; absent if there is none
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @Schema(name = "EventOrdering")
 public record Ordering(
-        String key, EventOrder mode, @Nullable String by) {
+        @JsonFormat(with = JsonFormat.Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
+        List<String> key,
+
+        EventOrder mode,
+        @Nullable String by) {
 
     private static final Pattern ATTRIBUTE_NAME = Pattern.compile("[a-z0-9]+");
     private static final Set<Field.Type> NEVER_A_KEY = Set.of(Field.Type.BOOLEAN, Field.Type.OBJECT, Field.Type.ARRAY);
 
+    /** The attributes that different events of one source and type usually share. */
+    private static final Set<String> SHARED_ATTRIBUTES =
+            Set.of("source", "type", "specversion", "dataschema", "datacontenttype", ValidEvent.SCHEMA_VERSION);
+
     /**
      * The ordering key of one event, such as a customer's id, with the number by which the event is sorted.
      *
+     * @param value the key's only part, or the list of its parts, such as {@code ["order-104","paid"]}
      * @param count the value of the field {@code by}; null if the contract names none
      */
     public record Key(
@@ -40,19 +54,41 @@ public record Ordering(
 
     /** @throws InvalidContractException if it contradicts itself */
     public Ordering {
-        ContractChecks.name("/key", key);
+        key = ContractChecks.copyOf("/key", key);
+        ContractChecks.require(!key.isEmpty(), "/key", "is missing");
+        key.forEach(name -> ContractChecks.name("/key", name));
+        ContractChecks.distinct("/key", key, "", name -> name);
         mode = Objects.requireNonNullElse(mode, EventOrder.ONE_AT_A_TIME);
         ContractChecks.require(
-                by == null || mode != EventOrder.STRICT,
+                by == null || !isStrict(mode),
                 "/by",
-                "cannot be combined with strict, which keeps the order of arrival");
+                "cannot be combined with %s, which keeps the order of arrival".formatted(mode));
+    }
+
+    /** Whether a mode sends events in the order of their arrival, and lets an undelivered event block its key. */
+    public static boolean isStrict(EventOrder mode) {
+        return mode == EventOrder.STRICT || mode == EventOrder.ONCE;
+    }
+
+    /** Whether the key is {@code partitionkey} alone, which in a Kafka record is the record's key. */
+    public boolean usesPartitionKey() {
+        return key.equals(List.of(ValidEvent.PARTITION_KEY));
+    }
+
+    /** Finds a part of the key that one document or method reads as a field, and the other does not. */
+    public Optional<String> findKeyReadByOnlyOne(ContractPart one, ContractPart other) {
+        return key.stream()
+                .filter(name -> one.readsField(name) != other.readsField(name))
+                .findFirst();
     }
 
     /** @throws InvalidContractException if it names something that the consumer cannot read */
-    void check(List<Field> reads) {
-        List<String> names = reads.stream().map(Field::name).toList();
+    void check(ContractPart part) {
+        List<String> names = part.reads().stream().map(Field::name).toList();
         ContractChecks.require(
-                names.contains(key) || ATTRIBUTE_NAME.matcher(key).matches(),
+                key.stream()
+                        .allMatch(name -> names.contains(name)
+                                || ATTRIBUTE_NAME.matcher(name).matches()),
                 "/order/key",
                 "must be subject, the name of an extension, or one of the fields that the consumer reads: " + names
                         + ". For a nested value, add such a field with its pointer (in a record, a component with @At)");
@@ -60,11 +96,11 @@ public record Ordering(
                 by == null || names.contains(by),
                 "/order/by",
                 "must be one of the fields that the consumer reads: " + names);
-        for (Field field : reads) {
+        for (Field field : part.reads()) {
             ContractChecks.require(
-                    !field.name().equals(key) || !NEVER_A_KEY.contains(field.type()),
+                    !key.contains(field.name()) || !NEVER_A_KEY.contains(field.type()),
                     "/order/key",
-                    "must name a string or an integer, but %s has the type %s".formatted(key, field.type()));
+                    "must name a string or an integer, but %s has the type %s".formatted(field.name(), field.type()));
             ContractChecks.require(
                     !field.name().equals(by) || field.type() == Field.Type.INTEGER,
                     "/order/by",
@@ -72,27 +108,60 @@ public record Ordering(
                                     + " record, a long), or leave this out to order by the event's time")
                             .formatted(by, field.type()));
         }
+        if (mode == EventOrder.ONCE) {
+            checkBusinessKey(part);
+        }
+    }
+
+    /** Rejects a contract under which the mode {@code once} would take different events for copies, or find no copy. */
+    private void checkBusinessKey(ContractPart part) {
+        for (int i = 0; i < part.types().size(); i++) {
+            ContractChecks.require(
+                    !part.types().get(i).endsWith("*"),
+                    "/types/" + i,
+                    "must not have a pattern in the mode once, because it could match a type whose events rightly recur. List the types that happen only once for each key");
+        }
+        for (Field field : part.reads()) {
+            JsonNode fallback = field.defaultValue();
+            ContractChecks.require(
+                    !key.contains(field.name()) || fallback == null || fallback.isNull(),
+                    "/order/key",
+                    "must not name a field with a default in the mode once, because all events without %s would count as copies. Remove its default"
+                            .formatted(field.name()));
+        }
+        ContractChecks.require(
+                !key.contains("id") || part.readsField("id"),
+                "/order/key",
+                "must not name the event's id in the mode once, because each copy has a new one. If you mean an id in the data, read it as a field");
+        ContractChecks.require(
+                key.stream().anyMatch(name -> part.readsField(name) || !SHARED_ATTRIBUTES.contains(name)),
+                "/order/key",
+                "names only attributes that different events share, so the mode once would skip them. Add subject, or a field that the consumer reads");
     }
 
     /**
      * Reads the key of an event.
      *
      * @param fields all fields that the consumer reads
-     * @param violations receives the reason if the event lacks its key
-     * @return null if the event lacks its key. That is no violation if the key is {@code partitionkey} and the event
-     *     came in a Kafka record without a key, because such a record has no order in Kafka either
+     * @param violations receives the reason if the event lacks a part of its key
+     * @return null if the event lacks a part of its key, or if it is a Kafka record that needs no order
      */
     @Nullable
     Key read(String consumer, ValidEvent event, Map<String, Found> fields, List<Violation> violations) {
-        Found field = fields.get(key);
-        String value = field == null ? event.attribute(key) : asText(field.value());
-        if (value == null && field == null && key.equals(ValidEvent.PARTITION_KEY) && event.recordKey() != null) {
+        if (isUnorderedRecord(event, fields)) {
             return null;
         }
-        if (value == null || value.isEmpty()) {
-            violations.add(field == null ? missingKey(consumer) : invalidKey(consumer, field));
-            return null;
+        List<String> parts = new ArrayList<>();
+        for (String name : key) {
+            Found field = fields.get(name);
+            String part = field == null ? event.attribute(name) : asText(field.value());
+            if (part == null || part.isEmpty()) {
+                violations.add(field == null ? missingKey(consumer, name) : invalidKey(consumer, name, field));
+                return null;
+            }
+            parts.add(part);
         }
+        String value = join(parts);
         if (by == null) {
             return new Key(this, value, null);
         }
@@ -105,6 +174,31 @@ public record Ordering(
     }
 
     /**
+     * Whether the consumer orders by {@code partitionkey}, and the event came in a Kafka record without a key. Such a
+     * record has no order in Kafka either. The mode {@code once} rejects it, because it could not recognize its copies.
+     */
+    private boolean isUnorderedRecord(ValidEvent event, Map<String, Found> fields) {
+        return mode != EventOrder.ONCE
+                && usesPartitionKey()
+                && !fields.containsKey(ValidEvent.PARTITION_KEY)
+                && event.recordKey() != null
+                && event.attribute(ValidEvent.PARTITION_KEY) == null;
+    }
+
+    /**
+     * Joins several parts as a list of quoted strings, so that {@code a, bc} differs from {@code ab, c}. A single part
+     * stays as it is. The result is stored format, because the ids of ordering keys are computed from it.
+     */
+    public static String join(List<String> parts) {
+        if (parts.size() == 1) {
+            return parts.get(0);
+        }
+        return parts.stream()
+                .map(part -> part.replace("\\", "\\\\").replace("\"", "\\\""))
+                .collect(Collectors.joining("\",\"", "[\"", "\"]"));
+    }
+
+    /**
      * Converts a string or a number to a key, so that 7 and 7.0 are the same key; null if the value cannot be a key.
      */
     private static @Nullable String asText(JsonNode value) {
@@ -113,13 +207,13 @@ public record Ordering(
                 : value.stringValue(null);
     }
 
-    private Violation missingKey(String consumer) {
+    private static Violation missingKey(String consumer, String name) {
         String detail = "%s orders by %s, which is neither an attribute of the event nor a field that it reads.";
-        return new Violation(Reason.MISSING_KEY, key, detail.formatted(consumer, key));
+        return new Violation(Reason.MISSING_KEY, name, detail.formatted(consumer, name));
     }
 
-    private Violation invalidKey(String consumer, Found field) {
-        return reject(consumer, key, field, "text that is not empty, or an integer");
+    private static Violation invalidKey(String consumer, String name, Found field) {
+        return reject(consumer, name, field, "text that is not empty, or an integer");
     }
 
     private static Violation reject(String consumer, String name, Found field, String expectation) {

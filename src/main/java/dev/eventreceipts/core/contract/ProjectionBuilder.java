@@ -181,7 +181,7 @@ final class ProjectionBuilder {
     private boolean couldBeNullable(Field field) {
         Ordering order = contract.order();
         boolean isOrderedBy = order != null
-                && (field.name().equals(order.key()) || field.name().equals(order.by()));
+                && (order.key().contains(field.name()) || field.name().equals(order.by()));
         return part.binding() != null && part.binding().isComponent(field.name()) && !isOrderedBy;
     }
 

@@ -32,8 +32,8 @@ public enum EventOutcome {
     /** The consumer has processed it, or an operator has said so. */
     DELIVERED,
     /**
-     * The event is skipped, because a newer event with the same ordering key was delivered and the consumer wants only
-     * the latest.
+     * The event is skipped, because another event with the same ordering key was delivered: a newer one if the consumer
+     * has the order {@code latest}, or an earlier copy if it has the order {@code once}.
      */
     SUPERSEDED,
     /**

@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  * @param destination where its messages go: a method, a URL or a topic, without secrets
  * @param failures the ten most frequent reasons for failure, the most frequent first
  * @param moreCauses how many other causes there are
- * @param blockedKeys the ten keys in strict order that a failed message has blocked most recently
+ * @param blockedKeys the ten keys in the order {@code strict} or {@code once} that a failed message has blocked most
+ *     recently
  * @param nextAttemptAt absent if no attempt is scheduled
  * @param circuitBreakerOpen whether this instance sends only single messages as probes, because the target is
  *     unavailable. False if no message is on its way, for example because another instance has delivered the backlog
  * @param superseded how many messages were superseded in the last hour
  * @param missingTarget absent if the messages can be sent
+ * @param skipsCopies whether the consumer's active contract has the order {@code once}
  * @param removal null while a running instance declares the consumer
  */
 @Schema(name = "ConsumerBacklog")
@@ -40,6 +42,7 @@ public record Backlog(
         CappedCount superseded,
         @Nullable MissingTarget missingTarget,
         boolean paused,
+        @JsonIgnore boolean skipsCopies,
         @JsonIgnore @Nullable Removal removal) {
 
     /**

@@ -58,6 +58,12 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
             The consumer may have processed an uncertain event, and would then process it twice. Retry it only if \
             you know that it has not.""";
 
+    /** What an operator must know before dismissing an event of a consumer that has the order {@code once}. */
+    public static final String DISMISS_WARNING = """
+            With the order once, a dismissal lets the next event with the same key run, now or when it arrives. That \
+            also applies if you dismiss a resend. If an uncertain event has arrived, choose Confirm instead, so that \
+            its copies are skipped.""";
+
     /** The label under which a job counts the messages that it has changed. */
     public static final String CHANGED = "changed";
 

@@ -123,8 +123,11 @@ class MessageController {
         return messages.findById(id).orElseThrow(() -> ProblemException.notFound("message"));
     }
 
+    /**
+     * Retries, confirms or dismisses a message, or resends a delivered one. With the order {@code once}, a dismissal
+     * lets the next event with the same key run, so confirm an uncertain event that has arrived.
+     */
     @PostMapping("/messages/{id}/{decision:retry|resend|confirm|dismiss}")
-    @Operation(summary = "Retries, confirms or dismisses a message, or resends a delivered one")
     MessageView decideMessage(
             @PathVariable UUID id,
             @Schema(allowableValues = {"retry", "resend", "confirm", "dismiss"}) @PathVariable("decision") String verb,
@@ -190,7 +193,10 @@ class MessageController {
         return decideAll(Decision.CONFIRM, filter, request);
     }
 
-    /** Gives up on all messages that match; requires an outcome. */
+    /**
+     * Gives up on all messages that match; requires an outcome. With the order {@code once}, the next event with the
+     * same key then runs.
+     */
     @BulkResponses
     @PostMapping("/messages/dismiss")
     ResponseEntity<Changed> dismissMessages(

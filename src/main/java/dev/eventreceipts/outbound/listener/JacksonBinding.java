@@ -73,9 +73,9 @@ final class JacksonBinding implements Binding {
      * Instances without the listener's code validate by these fields, so a field never demands more than Jackson does.
      *
      * @param conditions the properties that these look at become fields in either case
-     * @param orderedBy the properties that must be fields in either case
+     * @param key the parts of the ordering key, which like {@code orderBy} become fields in either case
      */
-    List<Field> fields(List<Condition> conditions, String... orderedBy) {
+    List<Field> fields(List<Condition> conditions, List<String> key, String orderBy) {
         if (shape.properties() != null) {
             return shape.properties().stream()
                     .map(each -> toField(each, each.isRequired()))
@@ -84,7 +84,7 @@ final class JacksonBinding implements Binding {
         Map<String, Field> fields = new LinkedHashMap<>();
         fields.put(WHOLE_OBJECT, Field.required(WHOLE_OBJECT, shape.jsonType(), object));
         for (Property property : ownProperties) {
-            boolean isOrderedBy = List.of(orderedBy).contains(property.name());
+            boolean isOrderedBy = key.contains(property.name()) || orderBy.equals(property.name());
             Field field = toField(property, isOrderedBy || property.isRequired());
             if (isOrderedBy || (!isPolymorphic && isCompared(field, conditions))) {
                 fields.putIfAbsent(field.name(), field);

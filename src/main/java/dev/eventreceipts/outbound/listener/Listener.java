@@ -81,14 +81,14 @@ final class Listener implements Handler {
         one.findForgottenWhen(other).ifPresent(problem -> {
             throw new InvalidSetupException(both + "but the attribute when " + problem + ".");
         });
-        Ordering order = one.order();
-        if (order != null
-                && first.part().readsField(order.key()) != second.part().readsField(order.key())) {
-            throw new InvalidSetupException(
-                    both + "but only one of them has a record with the key " + order.key() + ".",
-                    "Give each record a component " + order.key()
-                            + ". If the field has another name in the event, add @JsonAlias or @At to that component.");
-        }
+        Optional.ofNullable(one.order())
+                .flatMap(order -> order.findKeyReadByOnlyOne(first.part(), second.part()))
+                .ifPresent(key -> {
+                    throw new InvalidSetupException(
+                            both + "but only one of them has a record with the key " + key + ".",
+                            "Give each record a component " + key
+                                    + ". If the field has another name in the event, add @JsonAlias or @At to that component.");
+                });
     }
 
     private static Optional<String> findDifferentAttribute(ListenerMethod first, ListenerMethod second) {

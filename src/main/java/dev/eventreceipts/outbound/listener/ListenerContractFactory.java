@@ -53,9 +53,9 @@ final class ListenerContractFactory {
         List<Condition> conditions = Stream.of(annotation.when())
                 .map(ListenerContractFactory::parseCondition)
                 .toList();
-        List<Field> fields =
-                binding == null ? List.of() : binding.fields(conditions, annotation.key(), annotation.orderBy());
-        if (annotation.key().equals("subject")
+        List<String> key = keyOf(annotation);
+        List<Field> fields = binding == null ? List.of() : binding.fields(conditions, key, annotation.orderBy());
+        if (key.contains("subject")
                 && fields.stream().noneMatch(field -> field.name().equals("subject"))) {
             producers.forEach(producer -> warnIfWithoutSubject(annotation.id(), producer));
         }
@@ -107,13 +107,20 @@ final class ListenerContractFactory {
 
     private static @Nullable Ordering orderingOf(WebhookListener annotation) {
         String by = annotation.orderBy().isEmpty() ? null : annotation.orderBy();
-        if (annotation.key().isEmpty()) {
+        List<String> key = keyOf(annotation);
+        if (key.isEmpty()) {
             Assert.isTrue(
                     annotation.order() == EventOrder.ONE_AT_A_TIME && by == null,
                     "order and orderBy need a key, as in key = \"customer\"");
             return null;
         }
-        return new Ordering(annotation.key(), annotation.order(), by);
+        return new Ordering(key, annotation.order(), by);
+    }
+
+    /** Returns the parts of the listener's key. One empty string, as from an empty placeholder, means no key. */
+    static List<String> keyOf(WebhookListener annotation) {
+        List<String> key = List.of(annotation.key());
+        return key.equals(List.of("")) ? List.of() : key;
     }
 
     /** The producers that can reach the listener. */

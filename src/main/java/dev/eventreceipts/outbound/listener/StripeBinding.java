@@ -77,7 +77,7 @@ final class StripeBinding implements Binding {
                 "it takes a class of stripe-java, so it can listen only to Stripe. Write from = \"stripe\"");
         Assert.isTrue(
                 recordBinding != null
-                        || List.of("", "subject", ValidEvent.TENANT).contains(annotation.key()),
+                        || List.of("subject", ValidEvent.TENANT).containsAll(ListenerContractFactory.keyOf(annotation)),
                 "its key cannot be a property of a class of stripe-java. Write key = \"subject\" for the object's id,"
                         + " or add a record with this component as another parameter");
     }

@@ -1,6 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.EventOrder;
+import dev.eventreceipts.core.contract.Ordering;
 import dev.eventreceipts.outbound.outbox.OutboxMessage.PastAttempt;
 import java.time.Duration;
 import java.time.Instant;
@@ -70,15 +71,12 @@ public record Attempt(
     }
 
     /**
-     * Whether the attempt lets another message of the key be sent. In strict order, only a confirmed attempt does. In
-     * the other modes, every attempt does.
+     * Whether the attempt lets another message of the key be sent. In the modes {@code STRICT} and {@code ONCE}, only a
+     * confirmed attempt does. In the other modes, every attempt does.
      */
     private boolean releasesKey() {
         EventOrder order = message.orderMode();
-        if (order == EventOrder.STRICT) {
-            return result.isConfirmed();
-        }
-        return order != null;
+        return order != null && (result.isConfirmed() || !Ordering.isStrict(order));
     }
 
     private boolean isLost() {

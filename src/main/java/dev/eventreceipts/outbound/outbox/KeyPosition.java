@@ -20,6 +20,16 @@ record KeyPosition(EventOrder mode, boolean isCounted, long version, Instant arr
     /** The sort value ({@link #versionOf version}) of a message that is ordered only by its arrival. */
     static final long NO_VERSION = Long.MIN_VALUE;
 
+    /** The version of every new message in the mode {@code ONCE}, which are therefore sorted by their arrival. */
+    static final long COPY = 1;
+
+    /**
+     * The version of a message in the mode {@code ONCE} that an operator wants to be sent, although an event of its key
+     * has been delivered. It is never superseded. It goes before all copies, because its key has no confirmed message
+     * during a resend, so that a copy that went first would be sent.
+     */
+    static final long REQUESTED = 0;
+
     /**
      * What happens to a waiting message when it is next in its key. The constants are ordered by increasing severity.
      */
@@ -28,7 +38,10 @@ record KeyPosition(EventOrder mode, boolean isCounted, long version, Instant arr
         IN_ORDER,
         /** The message is sent, and marked as overtaken, because the target has already confirmed a newer message. */
         OVERTAKEN,
-        /** The message is not sent, because a newer one is confirmed and the consumer wants only the latest. */
+        /**
+         * The message is not sent, because its key has a confirmed one: a newer one for {@code LATEST}, any for
+         * {@code ONCE}.
+         */
         SUPERSEDED
     }
 
@@ -48,6 +61,9 @@ record KeyPosition(EventOrder mode, boolean isCounted, long version, Instant arr
         if (count != null) {
             return count;
         }
+        if (mode == EventOrder.ONCE) {
+            return COPY;
+        }
         if (time == null || mode == EventOrder.STRICT) {
             return NO_VERSION;
         }
@@ -61,6 +77,9 @@ record KeyPosition(EventOrder mode, boolean isCounted, long version, Instant arr
      * mean any moment of that second.
      */
     Turn turnAfter(KeyPosition newestConfirmed) {
+        if (mode == EventOrder.ONCE) {
+            return version == REQUESTED ? Turn.IN_ORDER : Turn.SUPERSEDED;
+        }
         if (!isOlderThan(newestConfirmed)) {
             return Turn.IN_ORDER;
         }

@@ -26,7 +26,7 @@ public enum MessageState {
     CONFIRMED,
     /** It is never sent, because of an operator's decision or an erasure. */
     DISMISSED,
-    /** A newer event of its key was confirmed, and its consumer wants only the latest. */
+    /** It is skipped, because its key has a confirmed message: a newer one for {@code LATEST}, any for {@code ONCE}. */
     SUPERSEDED;
 
     /** Messages in these states are sent without an operator's help. */

@@ -58,7 +58,8 @@
  * </pre>
  *
  * <ol>
- *   <li>In {@code STRICT} order, {@code check_at} stays null, so the message remains the head and blocks its key.
+ *   <li>In the modes {@code STRICT} and {@code ONCE}, {@code check_at} stays null, so the message remains the head and
+ *       blocks its key.
  *   <li>If the target may still be working on the message, the check is delayed by the target's timeout.
  *   <li>If an erasure dismisses a message that is being sent, the check is delayed until the end of the lease.
  * </ol>
@@ -84,7 +85,8 @@
  * </pre>
  *
  * <p>In {@code STRICT} order, A would remain the head in step 4, and B would wait until A is confirmed or dismissed.
- * With {@code LATEST}, A would be superseded in step 9, because the newer B is confirmed.
+ * With {@code LATEST}, A would be superseded in step 9, because the newer B is confirmed. With {@code ONCE}, B and C
+ * would wait as in {@code STRICT} order, and be superseded when A is confirmed.
  */
 @NullMarked
 package dev.eventreceipts.outbound.outbox;

@@ -61,7 +61,7 @@ class ContractYamlTests {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             result-version: 1 | order: { key: customerId } | line 3, column 15: key must be subject, the name of an extension, or one of the fields that the consumer reads: [status, count]
             result-version: 1 | order: { mode: latest } | line 3, column 8: key is missing
-            result-version: 1 | order: { key: orderId, mode: fifo } | line 3, column 30: mode must be one of [one-at-a-time, strict, latest], not fifo
+            result-version: 1 | order: { key: orderId, mode: fifo } | line 3, column 30: mode must be one of [one-at-a-time, strict, latest, once], not fifo
             result-version: 1 | order: { key: subject, by: status } | line 3, column 28: by must name an integer
             result-version: 1 | order: { key: orderId, mode: strict, by: status } | line 3, column 42: by cannot be combined with strict, which keeps the order of arrival
             id: orders-projection@1 | id:                     | line 1, column 4: id is missing

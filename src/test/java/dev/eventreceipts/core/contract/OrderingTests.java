@@ -1,13 +1,16 @@
 package dev.eventreceipts.core.contract;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.schema.InvalidContractException;
 import dev.eventreceipts.core.schema.JsonValues;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** The ordering key and the counter that a verdict takes from an event. */
@@ -33,6 +36,58 @@ class OrderingTests {
     void onlyThePartitionKeyOfAKafkaRecordMayBeMissing(String key, boolean isRecord, String expected) {
         assertThat(evaluate("order: { key: %s }".formatted(key), "{}", isRecord ? new byte[0] : null))
                 .isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"k":"a","l":"bc"}  | ["a","bc"] at null
+            {"k":"ab","l":"c"}  | ["ab","c"] at null
+            {"k":"a\\",","l":7} | ["a\\",","7"] at null
+            {"k":"a","l":7.5}   | INVALID_DATA_FIELD
+            {"k":"a","l":""}    | INVALID_DATA_FIELD
+            {"k":"a","l":null}  | MISSING_DATA_FIELD
+            {"k":"a"}           | MISSING_DATA_FIELD
+            """)
+    void keyNeedsEachOfItsParts(String data, String expected) {
+        String keys =
+                "order: { key: [k, l] }, reads: [{ field: k, type: any }, { field: l, type: any, default: null }]";
+
+        assertThat(evaluate(keys, data, null)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"key: partitionkey, mode: once", "key: [partitionkey, type]"})
+    void kafkaRecordNeedsItsKeyInTheModeOnceAndInAList(String order) {
+        assertThat(evaluate("deliver-to: b, order: { %s }".formatted(order), "{}", new byte[0]))
+                .isEqualTo("MISSING_KEY");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            [k, subject] | [k, n]           | key must not name a field with a default in the mode once
+            [k, subject] | [k, id]          | key must not name the event's id in the mode once
+            [k, subject] | [type, source]   | key names only attributes that different events share
+            [k, subject] | [k, k]           | key k is used twice
+            [k, subject] | []               | key is missing
+            [k, subject] | [k, orderId]     | key must be subject, the name of an extension, or one of the fields
+            [a]          | [a, 'b.*']       | types must not have a pattern in the mode once
+            mode: once   | mode: once, by: n | by cannot be combined with once
+            deliver-to: b | result-version: 1 | mode once needs a target
+            """)
+    void contractThatCouldSkipAnEventByAccidentIsRejected(String text, String instead, String message) {
+        String valid = """
+                id: a
+                types: [a]
+                reads: [{ field: k, type: string, default: null }, { field: n, type: integer, default: 0 }]
+                order: { key: [k, subject], mode: once }
+                deliver-to: b
+                """;
+        ConsumerContract contract = ContractYamlTests.read(valid);
+
+        assertThat(ContractYamlTests.read(contract.toYaml())).isEqualTo(contract);
+        assertThatExceptionOfType(InvalidContractException.class)
+                .isThrownBy(() -> ContractYamlTests.read(valid.replace(text, instead)))
+                .withMessageContaining(message);
     }
 
     private static String evaluate(String keys, String data, byte @Nullable [] recordKey) {

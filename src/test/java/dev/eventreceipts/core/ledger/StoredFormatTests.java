@@ -168,6 +168,10 @@ class StoredFormatTests {
                 order(event, "{ key: revision, mode: strict }"),
                 "7d05b201-55cd-846f-886f-1c0bd03a06ad -9223372036854775808");
         pin(order(event, "{ key: subject, mode: latest, by: revision }"), "7bb1acda-c066-88f2-a5a5-5909ed57b2b3 0");
+        pin(order(event, "{ key: [subject, revision] }"), "4e1f6773-b596-8eb9-bc18-4568f02bf841 1798754400500000");
+        pin(
+                order(event, "{ key: [subject, revision], mode: once }\ndeliver-to: a"),
+                "4e1f6773-b596-8eb9-82ff-00c12e500d49 1");
         pin(
                 order(READER.read(record).events().get(0).event(), "{ key: partitionkey, mode: strict }"),
                 "721b0be1-bf97-8a22-bdce-e253d16d32e7 -9223372036854775808");
@@ -198,7 +202,7 @@ class StoredFormatTests {
     /** Comments count too. Until 1.0.0 is published, edit V1 and V2, and renew their checksums here. */
     @Test
     void checksumsOfMigrationsAreUnchanged() {
-        pin(checksums("migration"), "[1245727987]");
+        pin(checksums("migration"), "[1239858354]");
         pin(checksums("postgresql"), "[-925131425]");
         pin(checksums("h2"), "[-2082670334]");
     }

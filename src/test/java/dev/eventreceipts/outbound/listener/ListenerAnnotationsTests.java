@@ -89,7 +89,7 @@ class ListenerAnnotationsTests {
         assertThat(contract.types()).containsExactly("a", "b", "c", "d", "${e}#{f}");
         assertThat(contract.acceptedVersions().get(0).version()).isEqualTo(2);
         assertThat(contract.parts().get(0).when()).singleElement().hasToString("/livemode=true");
-        assertThat(Objects.requireNonNull(contract.order()).key()).isEqualTo("subject");
+        assertThat(Objects.requireNonNull(contract.order()).key()).containsExactly("subject");
     }
 
     @JsonNaming(PropertyNamingStrategies.KebabCaseStrategy.class)

@@ -438,6 +438,16 @@ class ListenerRegistryTests {
         void listen(Invoice invoice) {}
     }
 
+    static class OncePattern {
+        @WebhookListener(
+                id = "a",
+                from = "github",
+                type = "a.*",
+                key = {"id", "amountPaid"},
+                order = EventOrder.ONCE)
+        void listen(Invoice invoice) {}
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             Twice           | have the same id, a, and some event matches both
@@ -454,6 +464,7 @@ class ListenerRegistryTests {
             UnknownKey      | must be subject, the name of an extension, or one of the fields that the consumer reads
             UnknownCount    | orderBy must be one of the fields that the consumer reads: [id, amountPaid, number]
             StrictCount     | orderBy cannot be combined with strict
+            OncePattern     | must not have a pattern in the mode once
             BatchWithoutList       | Make each parameter a List
             BatchWithOneReceipt    | Make each parameter a List
             BatchWithoutParameters | Make each parameter a List

@@ -386,7 +386,8 @@ class RecordBindingTests {
         application.refresh();
         var binding = new JacksonBinding("shop", type, style, new Host(application));
         List<AcceptedVersion> versions = AcceptedVersion.fromNames(List.of("1"));
-        var part = new ContractPart(List.of("*"), List.of(), versions, binding.fields(List.of()), binding, false);
+        var part = new ContractPart(
+                List.of("*"), List.of(), versions, binding.fields(List.of(), List.of(), ""), binding, false);
         var contract = new ConsumerContract("shop", List.of(), 1, null, null, List.of(part));
         return contract.verdict(new EventBuilder()
                 .json(JsonValues.parse(body))

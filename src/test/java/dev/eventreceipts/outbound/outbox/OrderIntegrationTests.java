@@ -35,6 +35,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.htmlunit.WebClient;
+import org.htmlunit.html.HtmlAnchor;
 import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
@@ -60,6 +61,7 @@ class OrderIntegrationTests {
     private static final int NO_ANSWER = 0;
     private static final int BATCH_SIZE = 16;
     private static final String STRICT = "order: { key: customer, mode: strict }";
+    private static final String ONCE = "order: { key: [customer, revision], mode: once }";
     private static final Instant SECOND_ZERO = Instant.parse("2026-01-01T00:00:00Z");
     private static final double NEXT_CENTURY = 3e9;
 
@@ -271,6 +273,7 @@ class OrderIntegrationTests {
             declare("latest", "order: { key: customer, mode: latest }");
             declare("counted", "order: { key: subject, mode: latest, by: revision }");
             declare("tenants", "order: { key: tenant }");
+            declare("once", "mail", ONCE);
             running = RunningReceiver.start(
                     newDatabase(),
                     "--event-receipts.contracts=" + contracts.path(),
@@ -525,7 +528,8 @@ class OrderIntegrationTests {
             try (WebClient browser = Browsers.withoutScripts()) {
                 HtmlPage page = browser.getPage("http://127.0.0.1:" + running.port() + "/console/consumer?id=strict");
                 assertThat(page.asNormalizedText())
-                        .contains("The key " + key + " is blocked", "status 422", "2 events are pending behind it");
+                        .contains("The key " + key + " is blocked", "status 422", "2 events are pending behind it")
+                        .doesNotContain("With the order once");
                 page.<HtmlInput>querySelector("input[id^=reason-]").setValue("the customer has left");
                 page.<HtmlButton>getFirstByXPath("//button[.='Dismiss 1 failed event']")
                         .click();
@@ -553,6 +557,190 @@ class OrderIntegrationTests {
             assertThatOnlyOtherKeysGoOn("letters");
             decide("head", "confirm");
             expect("next").answer(200);
+        }
+
+        @Test
+        void copyIsSkippedAndLinksToTheDeliveredEventUntilItIsRetried() throws Exception {
+            deliverOnce("first");
+            deliver("once", "copy", 0);
+            awaitState("copy", "superseded");
+            deliver("once", "other-revision", 1);
+            expect("other-revision").answer(200);
+
+            try (WebClient browser = Browsers.withoutScripts()) {
+                HtmlPage page = openPage(browser, "copy");
+                assertThat(page.asNormalizedText())
+                        .contains("an event with the same type and key", "was delivered instead", "repeats the effect")
+                        .doesNotContain("newer");
+                assertThat(page.<HtmlAnchor>querySelector(".cause p a").getHrefAttribute())
+                        .isEqualTo(pathOfPage("first"));
+                page.<HtmlButton>getFirstByXPath("//button[.='Retry']").click();
+            }
+
+            expect("copy").answer(200);
+            deliver("once", "late-copy", 0);
+            awaitState("late-copy", "superseded");
+        }
+
+        @Test
+        void uncertainEventHoldsItsCopyBackAndConfirmSupersedesIt() throws InterruptedException {
+            List.of("first", "copy").forEach(name -> deliver("once", name, 0));
+            expect("first").answer(500);
+            awaitState("first", "uncertain");
+            assertThatOnlyOtherKeysGoOn("once");
+            assertThat(findBacklog("once").at("/blockedKeys/0/key").asString())
+                    .isEqualTo("[\"%s\",\"0\"]".formatted(key));
+
+            decide("first", "confirm");
+
+            awaitState("copy", "superseded");
+            assertThat(requestsOf(key)).isEmpty();
+        }
+
+        @Test
+        void eventOfAnotherTypeOrSourceIsNoCopyAndDoesNotWait() throws InterruptedException {
+            contracts.write("two-types", """
+                    { id: two-types, types: [paid, shipped], deliver-to: mail, order: { key: subject, mode: once } }""");
+            ContractDirectory.reload(running.bean(ContractRegistry.class));
+            deliver("paid", "paid", 0);
+            expect("paid").answer(422);
+            awaitState("paid", "failed");
+
+            deliver("shipped", "shipped", 0);
+            expect("shipped").answer(200);
+            deliverAsIs("elsewhere", event("shipped", "elsewhere", 0, 1).replace(ReceiverClient.SOURCE, "urn:other"));
+            expect("elsewhere").answer(200);
+
+            decide("paid", "retry");
+            expect("paid").answer(200);
+        }
+
+        @Test
+        void eventUnderAnotherKeyIsNoCopyAlthoughTheValuesAreEqual() throws InterruptedException {
+            declare("rekeyed", "order: { key: customer, mode: once }");
+            deliver("rekeyed", "by-customer", 0);
+            expect("by-customer").answer(200);
+            declare("rekeyed", "order: { key: subject, mode: once }");
+
+            deliver("rekeyed", "by-subject", 0);
+
+            expect("by-subject").answer(200);
+        }
+
+        @Test
+        void resendIsNotSupersededByACopyThatAnOperatorHasRetried() throws InterruptedException {
+            deliverOnce("first");
+            deliver("once", "copy", 0);
+            awaitState("copy", "superseded");
+            decide("copy", "retry");
+            expect("copy").answer(200);
+            awaitState("copy", "confirmed");
+
+            decide("first", "resend");
+
+            expect("first").answer(200);
+            awaitState("first", "confirmed");
+        }
+
+        /** The older copy stands for a replayed rejection, which keeps the time of its arrival too. */
+        @Test
+        void resendGoesBeforeAnOlderCopyAndSupersedesIt() throws InterruptedException {
+            deliver("once", "older", 0);
+            expect("older").answer(422);
+            awaitState("older", "failed");
+            decide("older", "dismiss");
+            deliverOnce("delivered");
+            receiver.postJson("/consumers/once/pause", "{}");
+            decide("delivered", "resend");
+            decide("older", "retry");
+
+            receiver.postJson("/consumers/once/resume", "{}");
+
+            expect("delivered").answer(200);
+            awaitState("older", "superseded");
+        }
+
+        /** A round that has begun before the resend does not see the resend's check, but sees its new state. */
+        @Test
+        void roundThatOverlapsAResendDoesNotSendACopy() {
+            JdbcTemplate jdbc = running.bean(JdbcTemplate.class);
+            String insert = """
+                    insert into event_receipts_outbox (receipt, consumer, state, ordering_key, order_mode, version, place, check_at)
+                    values (?, 'overlap', ?, ?, 'ONCE', ?, 0, ?)""";
+            UUID orderingKey = UUID.randomUUID();
+            UUID resent = UUID.randomUUID();
+            running.bean(Database.class).runInWriteTransaction(() -> {
+                jdbc.update("insert into event_receipts_sequencer (consumer) values ('overlap')");
+                jdbc.update(insert, resent, "confirmed", orderingKey, KeyPosition.COPY, null);
+                jdbc.update(
+                        insert,
+                        UUID.randomUUID(),
+                        "waiting",
+                        orderingKey,
+                        KeyPosition.COPY,
+                        SqlValues.timestamp(SECOND_ZERO));
+                running.bean(MessageUpdater.class).resend(List.of(resent));
+                jdbc.update(
+                        "update event_receipts_outbox set check_at = check_at + interval '1' hour where receipt = ?",
+                        resent);
+
+                advance("overlap");
+
+                assertThat(jdbc.queryForList(
+                                "select receipt from event_receipts_outbox where head_of = ?", UUID.class, orderingKey))
+                        .containsExactly(resent);
+                jdbc.update("delete from event_receipts_outbox where consumer = 'overlap'");
+            });
+        }
+
+        @Test
+        void consoleWarnsThatADismissalLetsTheNextCopyRun() throws Exception {
+            String warning = "a dismissal lets the next event with the same key run";
+            deliverOnce("first");
+            decide("first", "resend");
+            expect("first").answer(422);
+            awaitState("first", "failed");
+            List.of("copy", "last").forEach(name -> deliver("once", name, 0));
+            assertThatOnlyOtherKeysGoOn("once");
+
+            try (WebClient browser = Browsers.withoutScripts()) {
+                String console = "http://127.0.0.1:" + running.port() + "/console";
+                HtmlPage consumer = browser.getPage(console + "/consumer?id=once");
+                assertThat(consumer.asNormalizedText()).contains(warning);
+
+                HtmlPage list = browser.getPage(console + "/consumer?id=once&outcome=pending");
+                list.querySelectorAll("input[name=message]").forEach(box -> ((HtmlInput) box).setChecked(true));
+                list.<HtmlInput>querySelector("input[id^=reason-]").setValue("test");
+                HtmlPage question =
+                        list.<HtmlButton>querySelector("button[value=DISMISS]").click();
+                assertThat(question.asNormalizedText()).contains("Dismiss 2 events?", warning);
+
+                HtmlPage event = openPage(browser, "first");
+                assertThat(event.asNormalizedText()).contains(warning);
+                HtmlPage erasure = event.<HtmlButton>getFirstByXPath("//button[.='Erase this event…']")
+                        .click();
+                assertThat(erasure.asNormalizedText()).contains(warning);
+            }
+
+            decide("first", "dismiss");
+            expect("copy").answer(422);
+            awaitState("copy", "failed");
+            erase("copy");
+            expect("last").answer(200);
+        }
+
+        private void deliverOnce(String name) throws InterruptedException {
+            deliver("once", name, 0);
+            expect(name).answer(200);
+            awaitState(name, "confirmed");
+        }
+
+        private HtmlPage openPage(WebClient browser, String name) throws IOException {
+            return browser.getPage("http://127.0.0.1:" + running.port() + pathOfPage(name));
+        }
+
+        private String pathOfPage(String name) {
+            return messages.get(key + name).replace("/messages/", "/console/receipts/");
         }
 
         @Test
