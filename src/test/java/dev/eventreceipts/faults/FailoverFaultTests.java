@@ -3,6 +3,7 @@ package dev.eventreceipts.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.fixtures.PackagedReceiver;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.WebServer;
@@ -12,10 +13,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,7 +36,9 @@ class FailoverFaultTests {
 
     private final Random random = Scale.random();
     private final int events = Scale.of(5_000);
+    private final List<String> mailedEvents = new CopyOnWriteArrayList<>();
     private WebServer target;
+    private WebServer mailer;
     private Database primary;
     private Database standby;
     private PackagedReceiver receiver;
@@ -49,6 +56,11 @@ class FailoverFaultTests {
                 deliver-to: target
                 """.formatted(
                         ReceiverClient.TYPE));
+        mailer = new WebServer(exchange -> {
+            mailedEvents.add(exchange.getRequestHeaders().getFirst("ce-id"));
+            WebServer.answer(204).handle(exchange);
+        });
+        Files.writeString(directory.resolve("contracts/mail.yaml"), "{ id: mail, types: [mail], deliver-to: mailer }");
         primary = new Database(directory.resolve("primary"));
         standby = primary.startStandby(directory.resolve("standby"));
         Map<String, String> environment = new HashMap<>(Database.environment(primary.port()));
@@ -58,6 +70,8 @@ class FailoverFaultTests {
                         .formatted(primary.port(), standby.port()));
         environment.put("EVENTRECEIPTS_TARGETS_TARGET_URL", target.url());
         environment.put("EVENTRECEIPTS_TARGETS_TARGET_IDEMPOTENT", "true");
+        environment.put("EVENTRECEIPTS_TARGETS_MAILER_URL", mailer.url());
+        environment.put("EVENTRECEIPTS_TARGETS_MAILER_IDEMPOTENT", "false");
         receiver = PackagedReceiver.start(directory, environment);
         producers = new Producers(attempt -> receiver.client());
     }
@@ -68,6 +82,7 @@ class FailoverFaultTests {
         standby.close();
         primary.close();
         target.close();
+        mailer.close();
     }
 
     @Test
@@ -113,6 +128,48 @@ class FailoverFaultTests {
             primary.signal("KILL");
             standby.restart();
         });
+    }
+
+    /** The standby does not know such a lease, so it would let the message be sent again, without an incident. */
+    @Test
+    void messageIsNotSentUnderALeaseThatNoStandbyHasConfirmed() throws Exception {
+        ReceiverClient client = receiver.client();
+        EventBuilder event = EventBuilder.order().type("mail");
+        assertThat(client.postJson("/consumers/mail/pause", "{}").status()).isEqualTo(200);
+        assertThat(client.post("/events", event.headers(), ReceiverClient.data(1, "paid"))
+                        .status())
+                .isEqualTo(201);
+
+        standby.stop();
+        primary.jdbc()
+                .sql("set synchronous_commit = local; update event_receipts_pause set paused = false")
+                .update();
+        Set<UUID> leases = new HashSet<>();
+        await().until(
+                        () -> { // A second lease shows that the worker has given up the first one.
+                            cancelWaitsForStandby();
+                            leases.addAll(primary.jdbc()
+                                    .sql("select lease from event_receipts_outbox where state = 'sending'")
+                                    .query(UUID.class)
+                                    .list());
+                            return leases.size() > 1 || !mailedEvents.isEmpty();
+                        });
+
+        primary.signal("KILL");
+        standby.restart();
+        standby.promote();
+        standby.jdbc().sql("update event_receipts_pause set paused = false").update();
+        awaitThatEverythingWorks();
+
+        assertThat(mailedEvents).containsExactly(event.headers().get("ce-id"));
+    }
+
+    /** Each of these commits then takes effect on the primary alone. */
+    private void cancelWaitsForStandby() {
+        primary.jdbc()
+                .sql("select pg_cancel_backend(pid) from pg_stat_activity where wait_event = 'SyncRep'")
+                .query()
+                .listOfRows();
     }
 
     @Test

@@ -254,7 +254,7 @@ class RoundTripIntegrationTests {
 
     @ParameterizedTest
     @ValueSource(strings = {"unordered", "ordered"})
-    void leaseWhoseLoadFailsIsLoadedAgain(String listener) throws SQLException {
+    void messageWhoseLoadFailsIsLeasedAgain(String listener) throws SQLException {
         try (Trap trap = new Trap()) {
             String id = deliver(listener);
             trap.awaitRound();

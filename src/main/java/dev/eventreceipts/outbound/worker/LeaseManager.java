@@ -60,8 +60,12 @@ final class LeaseManager {
      */
     private @Nullable OpenLease openLease;
 
-    /** @param plannedAt a time before the lease was planned, and therefore before it began */
-    private record OpenLease(Lease lease, Instant plannedAt) {}
+    /**
+     * @param plannedAt a time before the lease was planned, and therefore before it began
+     * @param isDurable whether the database has acknowledged the commit. Otherwise, the lease may exist on the primary
+     *     alone, and its messages would be sent again after a failover. Such a lease is cancelled
+     */
+    private record OpenLease(Lease lease, Instant plannedAt, boolean isDurable) {}
 
     LeaseManager(
             String consumer,
@@ -118,11 +122,14 @@ final class LeaseManager {
         }
         Lease lease = new Lease(UUID.randomUUID(), consumer, target, limit, quotas, leasedMessages.freeBytes());
         if (!quotas.isEmpty()) { // Remember the lease first: the commit may succeed even if the call fails.
-            openLease = new OpenLease(lease, plannedAt);
+            openLease = new OpenLease(lease, plannedAt, false);
         }
         Round round = outboxStore.storeResultsAndLease(unstored, lease);
-        if (!round.mustLoadLater()) {
-            enqueue(round.leased(), plannedAt);
+        var committed = new OpenLease(lease, plannedAt, true);
+        if (round.mustLoadLater()) {
+            openLease = committed;
+        } else {
+            enqueue(round.leased(), committed);
         }
 
         unstored.forEach(attempt -> publisher.publishEvent(AttemptEnded.of(attempt)));
@@ -144,18 +151,21 @@ final class LeaseManager {
         boolean mayStillCommit = clock.instant().isBefore(open.plannedAt.plus(MAX_WAIT_FOR_COMMIT));
         List<Leased> leased = outboxStore.findLeased(open.lease);
         if (!leased.isEmpty() || !mayStillCommit) {
-            enqueue(leased, open.plannedAt);
+            enqueue(leased, open);
         }
     }
 
-    /** Queues the messages of a lease for the {@link SenderPool}. */
-    private void enqueue(List<Leased> leased, Instant plannedAt) {
+    /**
+     * Queues the messages of a lease for the {@link SenderPool}, or for {@link #cancelUnsent} if they must not be sent.
+     */
+    private void enqueue(List<Leased> leased, OpenLease open) {
         openLease = null; // Cleared now, so that these messages cannot be loaded and sent a second time.
 
         List<OutboxMessage> loaded = withoutRunning(leased.stream().filter(Leased::isLoaded));
-        if (clock.instant().isBefore(plannedAt.plus(MAX_WAIT_AFTER_LEASE)) && !leasedMessages.isRevoked(plannedAt)) {
+        boolean isRecent = clock.instant().isBefore(open.plannedAt.plus(MAX_WAIT_AFTER_LEASE));
+        if (open.isDurable && isRecent && !leasedMessages.isRevoked(open.plannedAt)) {
             loaded.forEach(message -> planner.attemptStarted(message.id(), message.leasedFrom()));
-            leasedMessages.addReady(loaded, plannedAt);
+            leasedMessages.addReady(loaded, open.plannedAt);
         } else {
             unsent.addAll(loaded);
         }

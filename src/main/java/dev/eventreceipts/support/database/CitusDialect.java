@@ -10,6 +10,12 @@ import org.springframework.jdbc.core.JdbcTemplate;
  */
 final class CitusDialect extends PostgresDialect {
 
+    /**
+     * Enables debug messages. If the Citus node that holds the receiver's schema warns that its standby has not
+     * confirmed a commit, Citus forwards the warning only as a debug message, with the same SQL state.
+     */
+    private static final String REPORT_WARNINGS_OF_NODE = "set local client_min_messages = debug1";
+
     private final String schema;
 
     /** @param schema quoted for SQL */
@@ -18,14 +24,15 @@ final class CitusDialect extends PostgresDialect {
         this.schema = schema;
     }
 
-    /**
-     * Makes the commit durable also on the Citus node that holds the receiver's schema, and enables debug messages. If
-     * that node warns that its standby has not confirmed the commit, Citus forwards the warning only as a debug
-     * message, with the same SQL state.
-     */
+    /** Makes the commit durable also on the Citus node that holds the receiver's schema. */
     @Override
     String commitSql() {
-        return "select " + durable() + " from event_receipts_turn; set local client_min_messages = debug1; commit";
+        return "select " + durable() + " from event_receipts_turn; " + REPORT_WARNINGS_OF_NODE + "; commit";
+    }
+
+    @Override
+    public void prepareCommit(Pipeline pipeline) {
+        pipeline.execute(REPORT_WARNINGS_OF_NODE);
     }
 
     /**

@@ -61,6 +61,9 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
         Pipeline.run(this, jdbc, pipeline -> beginOwnTransaction(pipeline, maxIdleTime));
     }
 
+    /** Queues what must precede the pipeline's commit, so that the commit fails if no standby confirms it. */
+    default void prepareCommit(Pipeline pipeline) {}
+
     /**
      * Commits, and begins a transaction for a query. The new transaction keeps the isolation level and the planner's
      * options.

@@ -35,6 +35,7 @@ public final class PipelinedTransaction extends Pipeline {
             commit();
             return List.of();
         }
+        dialect.prepareCommit(this);
         dialect.commitAndBeginReading(this);
         Result<List<T>> rows = query(sql, parameters, mapper);
         commit();
@@ -44,6 +45,7 @@ public final class PipelinedTransaction extends Pipeline {
     /** Sends the queued statements and the commit in one round trip, unless that is done. No statement may follow. */
     void commit() {
         if (!isCommitSent) {
+            dialect.prepareCommit(this);
             execute("commit");
             isCommitSent = true;
             send();
