@@ -82,6 +82,7 @@ public record ReceiptView(
     }
 
     ReceiptView plusDuplicates(long more, boolean differed, Instant now) {
+        Instant previous = lastDuplicateAt != null ? lastDuplicateAt : recordedAt;
         return new ReceiptView(
                 id,
                 consumer,
@@ -97,7 +98,7 @@ public record ReceiptView(
                 receivedAt,
                 recordedAt,
                 duplicates + more,
-                now,
+                now.isBefore(previous) ? previous : now,
                 inputDiffered || differed);
     }
 }

@@ -29,8 +29,12 @@ public class OpenRejectionTable {
             update event_receipts_rejection set resolution = 'dismissed', closed_at = current_timestamp
             where id = ? and resolution = 'open'""";
 
+    /**
+     * The time is a subquery, because Citus restricts how an update combines {@code current_timestamp} with columns.
+     */
     private static final String COUNT_TRY = """
-            update event_receipts_rejection set tries = tries + 1, last_tried_at = current_timestamp, last_try_reason = ?
+            update event_receipts_rejection set tries = tries + 1, last_try_reason = ?,
+                last_tried_at = greatest(coalesce(last_tried_at, first_seen_at), (select current_timestamp))
             where id = ?""";
 
     private final JdbcTemplate jdbc;

@@ -41,7 +41,7 @@ public class RejectionStore {
      * newly set on an open rejection, because that is waiting for a person's decision.
      */
     private static final String COUNT_AND_REOPEN = """
-            seen = stored.seen + %s, last_seen_at = %s, offered_to = %s,
+            seen = stored.seen + %s, last_seen_at = greatest(stored.last_seen_at, %s), offered_to = %s,
             unhandled = (%s and (stored.unhandled or stored.resolution <> 'open')),
             resolution = 'open', closed_at = null, receipts = null""";
 

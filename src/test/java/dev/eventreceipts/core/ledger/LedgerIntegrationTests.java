@@ -22,6 +22,7 @@ import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.rejection.OpenRejectionTable;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionDetails;
 import dev.eventreceipts.core.rejection.RejectionRepository;
@@ -36,6 +37,7 @@ import dev.eventreceipts.operations.search.EventHistoryService;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
+import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.database.SqlWriter;
 import java.lang.ref.WeakReference;
 import java.math.BigDecimal;
@@ -43,9 +45,11 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.UUID;
@@ -315,6 +319,75 @@ class LedgerIntegrationTests {
             assertThat(stored.event().data()).asString(StandardCharsets.UTF_8).contains("paid");
             assertThat(stored.event().toValidEvent().json())
                     .isEqualTo(paid(id).event().json());
+        }
+
+        @Test
+        void duplicateInTheGroupOfItsFirstDeliveryIsNotOlderThanItsReceipt() {
+            RecordingResult duplicate = receipts.record(
+                            List.of(paid(id + "x"), paid(id + "y"), paid(id + "y")), ReceiptRepository.TIMEOUT)
+                    .get(2);
+
+            assertThat(List.of(
+                            duplicate.receipts().get(0).receipt(),
+                            receipt(duplicate).view()))
+                    .allSatisfy(view -> assertThat(view.lastDuplicateAt()).isAfterOrEqualTo(view.recordedAt()));
+        }
+
+        @Test
+        void timeOfTheLastDuplicateNeverGoesBackwards() {
+            Instant later = moveAhead(
+                    "receipt",
+                    "last_duplicate_at",
+                    receipt(record(paid(id))).view().id());
+
+            RecordingResult duplicate = record(paid(id));
+
+            assertThat(List.of(
+                            duplicate.receipts().get(0).receipt(),
+                            receipt(duplicate).view()))
+                    .extracting(ReceiptView::lastDuplicateAt)
+                    .containsOnly(later);
+        }
+
+        @Test
+        void timeOfTheLastRejectedDeliveryNeverGoesBackwards() {
+            UUID rejection = rejection(record(rejected(id, "paid"))).id();
+            Instant later = moveAhead("rejection", "last_seen_at", rejection);
+
+            record(rejected(id, "paid"));
+
+            assertThat(timeOfRejection("last_seen_at", rejection)).isEqualTo(later);
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"first_seen_at", "last_tried_at"})
+        void timeOfTheLastReplayDoesNotPrecedeAStoredTime(
+                String column, @ReceiverBean OpenRejectionTable openRejections) {
+            Rejection rejection = rejection(record(rejected(id, "paid")));
+            Instant later = moveAhead("rejection", column, rejection.id());
+
+            openRejections.countTries(Map.of(rejection, rejection.reason()));
+
+            assertThat(timeOfRejection("last_tried_at", rejection.id())).isEqualTo(later);
+            jdbc.sql("delete from event_receipts_rejection where id = ?") // It would stay first among the newest.
+                    .param(rejection.id())
+                    .update();
+        }
+
+        /** Stores a time in the future, as a writer with a faster clock would, and returns that time. */
+        private Instant moveAhead(String table, String column, UUID row) {
+            Instant later = Instant.now().plusSeconds(60).truncatedTo(ChronoUnit.SECONDS);
+            jdbc.sql("update event_receipts_%s set %s = ? where id = ?".formatted(table, column))
+                    .params(SqlValues.timestamp(later), row)
+                    .update();
+            return later;
+        }
+
+        private Instant timeOfRejection(String column, UUID rejection) {
+            return jdbc.sql("select %s from event_receipts_rejection where id = ?".formatted(column))
+                    .param(rejection)
+                    .query((row, number) -> SqlValues.readInstant(row, column))
+                    .single();
         }
 
         @Test
