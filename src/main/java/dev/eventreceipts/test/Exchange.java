@@ -161,8 +161,9 @@ final class Exchange {
             return Optional.of("The consumer is paused. Resume it first.");
         }
         return outbox.findBlocker(id)
-                .map(blocker -> "In STRICT order, it waits until %s is delivered or dismissed. That event is %s."
-                        .formatted(blocker.describeEvent(), blocker.outcome()));
+                .map(blocker ->
+                        "In the order STRICT or ONCE, it waits until %s is delivered or dismissed. That event is %s."
+                                .formatted(blocker.describeEvent(), blocker.outcome()));
     }
 
     private boolean isPaused(String consumer) {

@@ -200,7 +200,7 @@ class RetryTestingIntegrationTests {
 
         assertThatIllegalStateException()
                 .isThrownBy(second::nextAttempt)
-                .withMessageContaining("In STRICT order, it waits until the event evt_");
+                .withMessageContaining("In the order STRICT or ONCE, it waits until the event evt_");
     }
 
     @Test

@@ -156,7 +156,10 @@ public record Ordering(
             Found field = fields.get(name);
             String part = field == null ? event.attribute(name) : asText(field.value());
             if (part == null || part.isEmpty()) {
-                violations.add(field == null ? missingKey(consumer, name) : invalidKey(consumer, name, field));
+                violations.add(
+                        field == null
+                                ? missingKey(consumer, name, fields.keySet())
+                                : invalidKey(consumer, name, field));
                 return null;
             }
             parts.add(part);
@@ -207,9 +210,9 @@ public record Ordering(
                 : value.stringValue(null);
     }
 
-    private static Violation missingKey(String consumer, String name) {
-        String detail = "%s orders by %s, which is neither an attribute of the event nor a field that it reads.";
-        return new Violation(Reason.MISSING_KEY, name, detail.formatted(consumer, name));
+    private static Violation missingKey(String consumer, String name, Set<String> fields) {
+        String detail = "%s orders by %s, but this event has no such attribute, and the fields that it reads are %s.";
+        return new Violation(Reason.MISSING_KEY, name, detail.formatted(consumer, name, fields));
     }
 
     private static Violation invalidKey(String consumer, String name, Found field) {

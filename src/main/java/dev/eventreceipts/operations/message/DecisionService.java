@@ -183,9 +183,18 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
      */
     public Job decideAll(MessageFilter filter, Command command) {
         checkSelection(filter, command);
+        ProblemType.INVALID_PARAMETER.throwIf(
+                mayCoverCopies(filter, command) && !StringUtils.hasText(command.reason),
+                "reason is required. With the order once, a superseded event is a copy of a delivered one, so its retry would repeat the effect.");
         command.requireReason(
                 command.outcomes.contains(EventOutcome.UNCERTAIN) || command.outcomes.contains(EventOutcome.DISMISSED));
         return jobs.startNow(new JobRequest<>(this, new Selection(filter, command), command.operator, command.reason));
+    }
+
+    private boolean mayCoverCopies(MessageFilter filter, Command command) {
+        List<String> skipping = contracts.freshIfAvailable().consumersThatSkipCopies();
+        return command.outcomes.contains(EventOutcome.SUPERSEDED)
+                && (filter.consumer() == null ? !skipping.isEmpty() : skipping.contains(filter.consumer()));
     }
 
     /** Whether a resend of the consumer's messages is still running in the background. */

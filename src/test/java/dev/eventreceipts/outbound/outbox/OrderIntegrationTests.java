@@ -660,6 +660,35 @@ class OrderIntegrationTests {
             awaitState("older", "superseded");
         }
 
+        /** The head may have arrived, and another copy would reach the target with another idempotency key. */
+        @Test
+        void retryOfAnOlderCopyDoesNotReplaceAHeadThatMayHaveArrived() throws InterruptedException {
+            deliver("once", "older", 0);
+            expect("older").answer(422);
+            awaitState("older", "failed");
+            decide("older", "dismiss");
+            deliver("once", "head", 0);
+            expect("head").answer(500);
+            awaitState("head", "uncertain");
+            decide("older", "retry");
+
+            decide("head", "retry");
+
+            expect("head").answer(200);
+            awaitState("older", "superseded");
+        }
+
+        @Test
+        void retryOfAllSkippedCopiesNeedsAReason() {
+            Response response = receiver.postJson("/messages/retry?consumer=once&outcome=superseded", "{}");
+
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.text()).contains("would repeat the effect");
+            assertThat(receiver.postJson("/messages/retry?consumer=strict&outcome=superseded", "{}")
+                            .status())
+                    .isEqualTo(200);
+        }
+
         /** A round that has begun before the resend does not see the resend's check, but sees its new state. */
         @Test
         void roundThatOverlapsAResendDoesNotSendACopy() {
