@@ -257,6 +257,11 @@ final class Model {
         receipts.keySet().stream().filter(debt -> debt.id.equals(id)).forEach(mayLackData::add);
     }
 
+    /** The type of a receipt's event. */
+    String typeOf(Debt debt) {
+        return receipts.get(debt).type;
+    }
+
     boolean isErased(String id) {
         return erased.contains(id);
     }

@@ -39,7 +39,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** The things that producers and operators do. Each is done to a real receiver and to the {@link Model}. */
 final class Scenario implements AutoCloseable {
 
-    private static final List<String> CONSUMERS = List.of("billing", "mail", "shipping");
+    private static final List<String> CONSUMERS = List.of("billing", "bonus", "mail", "shipping");
     private static final List<String> TYPES = List.of("order.paid", "order.sent", "order.lost");
     private static final List<Integer> VERSIONS = List.of(1, 2, 3);
     private static final List<String> PRODUCERS = List.of("shop", "partner");
@@ -60,6 +60,7 @@ final class Scenario implements AutoCloseable {
             new Operation(6, this::deliverInvalidBatch),
             new Operation(5, this::deliverOtherAmountAfterFieldChange),
             new Operation(5, this::reuseRejectedIdForOtherType),
+            new Operation(5, this::deliverCopies),
             new Operation(16, this::changeContract),
             new Operation(22, this::replayRejection),
             new Operation(2, this::replayAllRejections),
@@ -139,7 +140,7 @@ final class Scenario implements AutoCloseable {
         Set<Debt> superseded = readAll("/messages?outcome=superseded&limit=200").stream()
                 .map(Scenario::toDebt)
                 .collect(Collectors.toSet());
-        target.check(model.arrivals, superseded);
+        target.check(model.arrivals, superseded, model::typeOf);
         model.arrivals.clear();
     }
 
@@ -237,6 +238,20 @@ final class Scenario implements AutoCloseable {
             check();
             resolve();
         });
+    }
+
+    /**
+     * Sends each type three times with different ids, after subscribing the consumer in the mode {@code once} to some
+     * of the types. Most of these events have the same key. Random contracts and events alone rarely produce such
+     * copies.
+     */
+    private void deliverCopies() {
+        finishMessages();
+        activate("bonus", new Contract(Set.of(), pickSome(TYPES), null, Set.of("*"), null, true));
+        int first = deliveries / 4 + 6;
+        for (int number = first; number < first + 3 * TYPES.size(); number++) {
+            deliver(randomEvent(number, TYPES.get(number % TYPES.size())));
+        }
     }
 
     private void deliverBatch() {

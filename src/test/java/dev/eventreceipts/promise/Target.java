@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * The URL of the consumers that have an order, and what they may expect. It holds its answers back most of the time, so
@@ -22,12 +23,14 @@ import java.util.concurrent.CompletableFuture;
  */
 final class Target implements AutoCloseable {
 
-    static final Map<String, String> MODES = Map.of("billing", "strict", "mail", "latest", "shipping", "one-at-a-time");
+    static final Map<String, String> MODES =
+            Map.of("billing", "strict", "bonus", "once", "mail", "latest", "shipping", "one-at-a-time");
 
-    private record OrderingKey(String consumer, String key) {
+    /** @param type empty unless the mode is {@code once}, in which events with the same type and key are copies */
+    private record OrderingKey(String consumer, String key, String type) {
 
-        OrderingKey(Debt debt) {
-            this(debt.consumer(), keyOf(debt.id()));
+        OrderingKey(Debt debt, String type) {
+            this(debt.consumer(), keyOf(debt.id()), "once".equals(MODES.get(debt.consumer())) ? type : "");
         }
     }
 
@@ -67,31 +70,34 @@ final class Target implements AutoCloseable {
         Debt debt = new Debt(
                 exchange.getRequestHeaders().getFirst("ce-id"),
                 exchange.getRequestURI().getPath().substring(1));
-        begin(debt);
+        var key = new OrderingKey(debt, exchange.getRequestHeaders().getFirst("ce-type"));
+        begin(debt, key);
         mayAnswer.join();
-        confirm(debt);
+        confirm(debt, key);
         WebServer.answer(204).handle(exchange);
     }
 
-    private synchronized void begin(Debt debt) {
-        if (!busy.add(new OrderingKey(debt))) {
+    private synchronized void begin(Debt debt, OrderingKey key) {
+        if (!busy.add(key)) {
             violations.add(debt + " came while another event of its key was under way");
         }
-        if (isOutdated(debt)) {
-            violations.add(debt + " came after a newer event was confirmed");
+        if (isSuperseded(debt, key)) {
+            violations.add(debt + " came after a newer event or a copy was confirmed");
         }
     }
 
-    private synchronized void confirm(Debt debt) {
-        busy.remove(new OrderingKey(debt));
+    private synchronized void confirm(Debt debt, OrderingKey key) {
+        busy.remove(key);
         confirmed.add(debt);
-        newestConfirmed.merge(
-                new OrderingKey(debt), timeOf(debt.id()), (one, other) -> one.isAfter(other) ? one : other);
+        newestConfirmed.merge(key, timeOf(debt.id()), (one, other) -> one.isAfter(other) ? one : other);
     }
 
-    private boolean isOutdated(Debt debt) {
+    private boolean isSuperseded(Debt debt, OrderingKey key) {
+        if ("once".equals(MODES.get(debt.consumer()))) {
+            return newestConfirmed.containsKey(key);
+        }
         return "latest".equals(MODES.get(debt.consumer()))
-                && timeOf(debt.id()).isBefore(newestConfirmed.getOrDefault(new OrderingKey(debt), Instant.MIN));
+                && timeOf(debt.id()).isBefore(newestConfirmed.getOrDefault(key, Instant.MIN));
     }
 
     void answerDuring(Runnable waiting) {
@@ -105,9 +111,10 @@ final class Target implements AutoCloseable {
      *
      * @param arrivals these must be confirmed or superseded; replays may have added others
      */
-    synchronized void check(List<Debt> arrivals, Set<Debt> superseded) {
+    synchronized void check(List<Debt> arrivals, Set<Debt> superseded, Function<Debt, String> typeOf) {
+        Function<Debt, OrderingKey> toKey = debt -> new OrderingKey(debt, typeOf.apply(debt));
         assertThat(violations).isEmpty();
-        assertThat(superseded).as("superseded events").allMatch(this::isOutdated);
+        assertThat(superseded).as("superseded events").allMatch(debt -> isSuperseded(debt, toKey.apply(debt)));
         assertThat(confirmed)
                 .as("events that the target has got")
                 .doesNotHaveDuplicates()
@@ -115,13 +122,12 @@ final class Target implements AutoCloseable {
                 .containsAll(arrivals.stream()
                         .filter(debt -> !superseded.contains(debt))
                         .toList());
-        for (OrderingKey key :
-                arrivals.stream().map(OrderingKey::new).distinct().toList()) {
+        for (OrderingKey key : arrivals.stream().map(toKey).distinct().toList()) {
             if ("strict".equals(MODES.get(key.consumer))) {
                 assertThat(confirmed)
                         .as("the order of %s", key)
                         .containsSubsequence(arrivals.stream()
-                                .filter(debt -> key.equals(new OrderingKey(debt)))
+                                .filter(debt -> key.equals(toKey.apply(debt)))
                                 .toList());
             }
         }
