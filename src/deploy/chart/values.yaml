@@ -37,7 +37,7 @@ contractsConfigMap: ""
 
 # The host name to which producers send, over HTTPS.
 host: ""
-# Publishes only the addresses for producers at that host: /events, /webhooks/ and each producer's own path.
+# Publishes only the addresses for producers at that host: /events, /events/check, /webhooks/ and each producer's own path.
 ingress:
   enabled: false
   className: ""

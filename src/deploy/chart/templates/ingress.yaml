@@ -3,7 +3,7 @@
 
 {{- if .Values.ingress.enabled }}
 {{- /* Some controllers compare a prefix by characters, so that the prefix /events would publish /events.jsonl. */}}
-{{- $paths := list (dict "path" "/events" "pathType" "Exact") (dict "path" "/webhooks/" "pathType" "Prefix") }}
+{{- $paths := list (dict "path" "/events" "pathType" "Exact") (dict "path" "/events/check" "pathType" "Exact") (dict "path" "/webhooks/" "pathType" "Prefix") }}
 {{- $settings := include "event-receipts.settings" . | fromYaml }}
 {{- range $key, $path := $settings }}
 {{- if and (regexMatch `^eventreceipts\.producers\.(\[[^\]]+\]|[^.]+)\.path$` $key) $path }}

@@ -4,8 +4,10 @@ import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.ReadResult;
+import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.TraceContext;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.provider.ProviderDefinition;
@@ -201,6 +203,23 @@ public sealed interface Candidate {
         /** The consumers that have given a verdict. */
         public List<String> consumers() {
             return verdicts.stream().map(Verdict::consumer).toList();
+        }
+
+        /**
+         * The violations of all consumers' contracts, or the one violation that no consumer subscribes to the event.
+         */
+        public List<Violation> violations() {
+            if (verdicts.isEmpty()) {
+                String detail = contracts
+                        .findSubscriberOfOtherProducers(event.type(), delivery.producer())
+                        .map(contract -> contract.id() + " subscribes to this event type, but not from this producer.")
+                        .orElse("No consumer accepts this event type.");
+                return List.of(new Violation(Reason.TYPE_NOT_IN_CONTRACT, detail));
+            }
+            return verdicts.stream()
+                    .filter(Verdict.Rejected.class::isInstance)
+                    .flatMap(verdict -> ((Verdict.Rejected) verdict).violations().stream())
+                    .toList();
         }
 
         /** The verdicts of the consumers that accept the event. */

@@ -129,19 +129,8 @@ final class ResultResolver {
         if (!entries.isEmpty()) {
             return new RecordingResult(candidate.event().summary(), entries, List.of());
         }
-        var rejection =
-                new RejectionDetails(DeliveryState.CONTRACT_UPDATE_REQUIRED, null, List.of(noConsumer(candidate)));
+        var rejection = new RejectionDetails(DeliveryState.CONTRACT_UPDATE_REQUIRED, null, candidate.violations());
         return new RecordingResult(candidate.event().summary(), List.of(), List.of(rejection));
-    }
-
-    private static Violation noConsumer(Candidate.Valid candidate) {
-        String detail = candidate
-                .contracts()
-                .findSubscriberOfOtherProducers(
-                        candidate.event().type(), candidate.delivery().producer())
-                .map(contract -> contract.id() + " subscribes to this event type, but not from this producer.")
-                .orElse("No consumer accepts this event type.");
-        return new Violation(Reason.TYPE_NOT_IN_CONTRACT, detail);
     }
 
     @SuppressWarnings("ReferenceEquality") // Of two equal deliveries, only one has inserted the receipt.

@@ -212,7 +212,7 @@ final class BodyReader {
     }
 
     private ProblemException alreadyRead(HttpServletRequest request) {
-        metrics.countUnreadable(request);
+        metrics.countUnavailable(request, DeliveryMetrics.producerOf(request), ProblemType.BODY_ALREADY_READ);
         if (logLimit.tryAcquire()) {
             log.error("A delivery is answered 500, because a servlet filter of the application has read its body or its"
                     + " form parameters. Let that filter skip the addresses below event-receipts.path, or give it an order after"

@@ -111,7 +111,7 @@ class DeliveryController {
         }
     }
 
-    private static Delivery toDelivery(@Nullable String producer, HttpServletRequest request, byte[] body) {
+    static Delivery toDelivery(@Nullable String producer, HttpServletRequest request, byte[] body) {
         return new Delivery(producer, eventHeaders(request), body).withTrace(TraceContext.read(request::getHeader));
     }
 

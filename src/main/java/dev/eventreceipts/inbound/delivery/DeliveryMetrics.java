@@ -80,9 +80,14 @@ class DeliveryMetrics {
         verdicts.forEach(verdict -> count(producer, verdict.consumer(), "unavailable", reason));
     }
 
-    /** Counts a request whose body a servlet filter of the application had already read. */
-    void countUnreadable(HttpServletRequest request) {
-        count(producerOf(request), NONE, "unavailable", ProblemType.BODY_ALREADY_READ.code());
+    /**
+     * Counts a request that has failed through no fault of its sender before its events were read, unless it is a
+     * check.
+     */
+    void countUnavailable(HttpServletRequest request, String producer, ProblemType problem) {
+        if (!EventCheckController.isCheck(request)) {
+            count(producer, NONE, "unavailable", problem.code());
+        }
     }
 
     private void count(@Nullable String producer, @Nullable String consumer, String state, String reason) {

@@ -228,7 +228,7 @@ public final class DeliveryResponseFactory {
         return problem;
     }
 
-    private static ProblemDetail problem(List<Violation> violations) {
+    static ProblemDetail problem(List<Violation> violations) {
         Violation first = violations.get(0);
         return problemTypeOf(first.reason()).problem(first.detail(), first.code());
     }

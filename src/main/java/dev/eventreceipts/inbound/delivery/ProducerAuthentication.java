@@ -77,6 +77,7 @@ public class ProducerAuthentication {
     private final Host host;
     private final Clock clock;
     private final ProducerActivity activity;
+    private final DeliveryMetrics deliveryMetrics;
     private final MeterRegistry metrics;
 
     ProducerAuthentication(
@@ -86,6 +87,7 @@ public class ProducerAuthentication {
             Host host,
             Clock clock,
             ProducerActivity activity,
+            DeliveryMetrics deliveryMetrics,
             MeterRegistry metrics)
             throws MalformedURLException {
         this.producers = producers;
@@ -94,6 +96,7 @@ public class ProducerAuthentication {
         this.host = host;
         this.clock = clock;
         this.activity = activity;
+        this.deliveryMetrics = deliveryMetrics;
         this.metrics = metrics;
         for (Producer producer : producers.all()) {
             producer.access().tokenHashes().forEach(hash -> producerByTokenHash.put(hash, producer.name()));
@@ -106,13 +109,14 @@ public class ProducerAuthentication {
     }
 
     /**
-     * Whether a request is a delivery, which this class authenticates. Deliveries bypass Spring Security's filters,
-     * because some of those read the body. Every method on a producer's path counts, because these paths are public,
-     * and nobody must be able to try an operator's password there.
+     * Whether a request is a delivery or a producer's check, which this class authenticates. Deliveries bypass Spring
+     * Security's filters, because some of those read the body. Every method on a producer's path counts, because these
+     * paths are public, and nobody must be able to try an operator's password there.
      */
     public static boolean isDelivery(HttpServletRequest request) {
         String path = AccessRules.path(request);
         return path.equals("/events")
+                || EventCheckController.isCheck(request)
                 || path.equals("/webhooks")
                 || path.startsWith("/webhooks/")
                 || isPostToRoot(request);
@@ -214,7 +218,7 @@ public class ProducerAuthentication {
             found.add(failure);
         }
         Failure closest = Failure.closest(found);
-        activity.recordWrongCredentials(null);
+        recordWrongCredentials(request, null);
         throw unauthorized(request, closest.reason(), closest.detail());
     }
 
@@ -260,7 +264,7 @@ public class ProducerAuthentication {
         boolean hasSignature = !failure.reason().equals("no-credentials");
         boolean isUnknownTenant = provider.hasTenants() && secrets.isEmpty();
         if (hasSignature && !isUnknownTenant) {
-            activity.recordWrongCredentials(provider.name());
+            recordWrongCredentials(request, provider.name());
         }
         throw unauthorized(request, failure.reason(), "Webhook of " + provider.name() + ": " + failure.detail());
     }
@@ -277,14 +281,14 @@ public class ProducerAuthentication {
         for (T candidate : candidates) {
             String header = candidate.access().tokenHeader();
             String token = header == null ? null : request.getHeader(header);
-            if (token != null && findOwner(token, List.of(candidate)).isPresent()) {
+            if (token != null && findOwner(request, token, List.of(candidate)).isPresent()) {
                 return candidate;
             }
             hasToken |= token != null;
         }
         for (String token : readTokens(request)) {
             hasToken = true;
-            Optional<T> owner = findOwner(token, candidates);
+            Optional<T> owner = findOwner(request, token, candidates);
             if (owner.isPresent()) {
                 return owner.get();
             }
@@ -293,8 +297,8 @@ public class ProducerAuthentication {
             rejectTokenOfOtherEndpoint(request, candidates);
 
             if (candidates.stream().anyMatch(Producer::hasCredentials)) {
-                activity.recordWrongCredentials(
-                        candidates.get(0) instanceof Provider provider ? provider.name() : null);
+                recordWrongCredentials(
+                        request, candidates.get(0) instanceof Provider provider ? provider.name() : null);
             }
             throw unauthorized(
                     request,
@@ -318,9 +322,9 @@ public class ProducerAuthentication {
                 .filter(producer -> !candidates.contains(producer))
                 .toList();
         for (String token : readTokens(request)) {
-            findOwner(token, others).ifPresent(owner -> {
+            findOwner(request, token, others).ifPresent(owner -> {
                 String path = owner instanceof Provider ? "/webhooks/" + owner.name() : "/events";
-                activity.recordWrongCredentials(owner instanceof Provider ? owner.name() : null);
+                recordWrongCredentials(request, owner instanceof Provider ? owner.name() : null);
                 throw unauthorized(
                         request,
                         "wrong-token",
@@ -329,19 +333,40 @@ public class ProducerAuthentication {
         }
     }
 
-    private <T extends Producer> Optional<T> findOwner(String token, List<T> candidates) {
+    private <T extends Producer> Optional<T> findOwner(HttpServletRequest request, String token, List<T> candidates) {
         String name = producerByTokenHash.get(Fingerprint.sha256(token.getBytes(UTF_8)));
         return candidates.stream()
                 .filter(producer -> producer.name().equals(name))
                 .findFirst()
                 .or(() -> candidates.stream()
-                        .filter(producer -> isIdentityTokenOf(producer, token))
+                        .filter(producer -> isIdentityTokenOf(producer, request, token))
                         .findFirst());
     }
 
-    private boolean isIdentityTokenOf(Producer producer, String token) {
+    /**
+     * Verifies a JWT. A 503 counts as a delivery that was not recorded only if the issuer is unreachable, because a
+     * stranger can also cause a 503, by exhausting the reloads of the keys with forged tokens.
+     */
+    private boolean isIdentityTokenOf(Producer producer, HttpServletRequest request, String token) {
         JwtVerifier identityTokens = identityTokensByProducer.get(producer.name());
-        return identityTokens != null && identityTokens.accepts(token);
+        if (identityTokens == null) {
+            return false;
+        }
+        try {
+            return identityTokens.accepts(token);
+        } catch (ProblemException e) {
+            if (identityTokens.isIssuerUnreachable()) {
+                deliveryMetrics.countUnavailable(request, producer.name(), ProblemType.ISSUER_UNAVAILABLE);
+            }
+            throw e;
+        }
+    }
+
+    /** Notes a sign of a wrong secret, unless the request is a check, after which no event can be missing. */
+    private void recordWrongCredentials(HttpServletRequest request, @Nullable String provider) {
+        if (!EventCheckController.isCheck(request)) {
+            activity.recordWrongCredentials(provider);
+        }
     }
 
     /** Reads the tokens from the query (CloudEvents webhooks 1.0.2 section 3) and the {@code Authorization} header. */

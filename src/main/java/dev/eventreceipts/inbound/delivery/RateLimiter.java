@@ -15,13 +15,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** Enforces each producer's {@code rate}, on each instance separately. */
+/**
+ * Enforces each producer's {@code rate}, on each instance separately. Checks have a limit of their own, of the same
+ * size, so that a producer's build cannot cause a 429 for its deliveries.
+ */
 @Component
 class RateLimiter {
 
-    private record Limit(int eventsPerMinute, Bucket bucket) {}
-
-    private final Map<String, Limit> byProducer = new HashMap<>();
+    private final Map<String, Limit> ofDeliveries = new HashMap<>();
+    private final Map<String, Limit> ofChecks = new HashMap<>();
     private final MeterRegistry metrics;
 
     RateLimiter(ProducerRegistry producers, MeterRegistry metrics) {
@@ -29,13 +31,10 @@ class RateLimiter {
         for (Producer producer : producers.all()) {
             Integer rate = producer.access().eventsPerMinute();
             if (rate != null) {
-                byProducer.put(producer.name(), new Limit(rate, newBucket(rate)));
+                ofDeliveries.put(producer.name(), new Limit(producer.name(), rate));
+                ofChecks.put(producer.name(), new Limit(producer.name(), rate));
             }
         }
-    }
-
-    private static Bucket newBucket(int eventsPerMinute) {
-        return Buckets.refilledGradually(Math.max(1, eventsPerMinute / 10), eventsPerMinute);
     }
 
     /**
@@ -46,23 +45,49 @@ class RateLimiter {
      * @throws ProblemException with 429 and {@code Retry-After} if the producer sends too fast
      */
     void consume(@Nullable String producer, int events) {
-        Limit limit = byProducer.get(producer);
-        if (producer == null || limit == null) {
+        Limit limit = ofDeliveries.get(producer);
+        if (limit == null) {
             return;
         }
-        ConsumptionProbe probe = limit.bucket().tryConsumeAndReturnRemaining(1);
-        if (!probe.isConsumed()) {
+        try {
+            limit.consume(events, "send");
+        } catch (ProblemException e) {
             Counter.builder("event_receipts.deliveries.throttled")
                     .description("Requests that exceeded the producer's rate")
-                    .tag("producer", producer)
+                    .tag("producer", limit.producer)
                     .register(metrics)
                     .increment();
-            String detail = "%s may send %s events a minute.".formatted(producer, limit.eventsPerMinute());
-            throw new ProblemException(ProblemType.TOO_MANY_REQUESTS, detail)
-                    .retryAfter(Duration.ofNanos(probe.getNanosToWaitForRefill()));
+            throw e;
         }
-        if (events > 1) {
-            limit.bucket().consumeIgnoringRateLimits(events - 1L);
+    }
+
+    /** Like {@link #consume}, for the events of a check. No metric counts a check that is too fast. */
+    void consumeForCheck(@Nullable String producer, int events) {
+        Limit limit = ofChecks.get(producer);
+        if (limit != null) {
+            limit.consume(events, "check");
+        }
+    }
+
+    private record Limit(String producer, int eventsPerMinute, Bucket bucket) {
+
+        Limit(String producer, int eventsPerMinute) {
+            this(
+                    producer,
+                    eventsPerMinute,
+                    Buckets.refilledGradually(Math.max(1, eventsPerMinute / 10), eventsPerMinute));
+        }
+
+        void consume(int events, String verb) {
+            ConsumptionProbe probe = bucket.tryConsumeAndReturnRemaining(1);
+            if (!probe.isConsumed()) {
+                String detail = "%s may %s %s events a minute.".formatted(producer, verb, eventsPerMinute);
+                throw new ProblemException(ProblemType.TOO_MANY_REQUESTS, detail)
+                        .retryAfter(Duration.ofNanos(probe.getNanosToWaitForRefill()));
+            }
+            if (events > 1) {
+                bucket.consumeIgnoringRateLimits(events - 1L);
+            }
         }
     }
 }

@@ -4,6 +4,7 @@ import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Hidden;
+import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.http.MediaType;
@@ -22,10 +23,12 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 class UnavailableDatabaseAdvice {
 
     @ExceptionHandler
-    ResponseEntity<ProblemDetail> askToSendAgain(DatabaseUnavailableException failure) {
+    ResponseEntity<ProblemDetail> askToSendAgain(DatabaseUnavailableException failure, HttpServletRequest request) {
         var problem = new ProblemException(
                 failure.isOverloaded() ? ProblemType.OVERLOADED : ProblemType.LEDGER_UNAVAILABLE,
-                "The delivery may be recorded or not. Send it again.");
+                EventCheckController.isCheck(request)
+                        ? "The active contracts cannot be loaded. Repeat the check."
+                        : "The delivery may be recorded or not. Send it again.");
         return ResponseEntity.status(problem.getStatusCode())
                 .headers(problem.getHeaders())
                 .contentType(MediaType.APPLICATION_PROBLEM_JSON)

@@ -48,9 +48,12 @@ public class ValidationService {
     Envelopes checkEnvelopes(Delivery delivery) {
         ReadResult read = validate(delivery);
         List<Delivery> parts = splitIfAcknowledged(delivery, read);
-        return parts.isEmpty()
-                ? new Envelopes(List.of(new Checked(delivery, read)), read.batch())
-                : checkEnvelopes(parts);
+        return parts.isEmpty() ? new Envelopes(delivery, read) : checkEnvelopes(parts);
+    }
+
+    /** Like {@link #checkEnvelopes}, but one invalid event rejects its batch even with {@code acknowledge-rejected}. */
+    Envelopes checkEnvelopesWithoutSplitting(Delivery delivery) {
+        return new Envelopes(delivery, validate(delivery));
     }
 
     /** Validates several deliveries, each independently of the others. */
@@ -155,6 +158,10 @@ public class ValidationService {
      * @param batch whether each event gets its own answer
      */
     record Envelopes(List<Checked> parts, boolean batch) {
+
+        Envelopes(Delivery delivery, ReadResult read) {
+            this(List.of(new Checked(delivery, read)), read.batch());
+        }
 
         /** Counts the events. An invalid delivery counts as one. */
         int countEvents() {

@@ -3,19 +3,24 @@ package dev.eventreceipts.support.security;
 import com.nimbusds.jose.KeySourceException;
 import com.nimbusds.jose.jwk.JWK;
 import com.nimbusds.jose.jwk.JWKSelector;
+import com.nimbusds.jose.jwk.JWKSet;
 import com.nimbusds.jose.jwk.source.JWKSource;
 import com.nimbusds.jose.jwk.source.JWKSourceBuilder;
 import com.nimbusds.jose.proc.SecurityContext;
 import com.nimbusds.jose.util.DefaultResourceRetriever;
 import com.nimbusds.jose.util.Resource;
 import com.nimbusds.jose.util.ResourceRetriever;
+import dev.eventreceipts.support.web.LogLimit;
 import java.io.IOException;
 import java.net.MalformedURLException;
 import java.net.URI;
 import java.net.URL;
+import java.text.ParseException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JacksonException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.core.log.LogFormatUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -25,16 +30,19 @@ import tools.jackson.databind.json.JsonMapper;
  */
 final class IssuerKeys implements JWKSource<SecurityContext> {
 
+    private static final Logger log = LoggerFactory.getLogger(IssuerKeys.class);
+
     private static final int TIMEOUT_MILLIS = 2_000;
 
     /** At most two downloads happen in this interval, because anybody can send a token that names an unknown key. */
     private static final int RELOAD_MILLIS = 5_000;
 
     private final ResourceRetriever http = new DefaultResourceRetriever(TIMEOUT_MILLIS, TIMEOUT_MILLIS, 1 << 20);
+    private final LogLimit logLimit = new LogLimit();
     private final JWKSource<SecurityContext> cache;
 
-    /** Whether the last download has succeeded. The cache hides a failure by returning the keys that it had before. */
-    private volatile boolean isUpToDate = true;
+    /** The cache hides a failure by returning the keys that it had before. */
+    private volatile boolean hasLastDownloadFailed;
 
     IssuerKeys(String issuer) throws MalformedURLException {
         this.cache = JWKSourceBuilder.create(configurationOf(issuer).toURL(), this::download)
@@ -57,27 +65,35 @@ final class IssuerKeys implements JWKSource<SecurityContext> {
     @Override
     public List<JWK> get(JWKSelector selector, @Nullable SecurityContext context) throws KeySourceException {
         List<JWK> found = cache.get(selector, context);
-        if (found.isEmpty() && !isUpToDate) {
+        if (found.isEmpty() && hasLastDownloadFailed) {
             throw new KeySourceException("The issuer may have a new key");
         }
         return found;
     }
 
-    /** Reads the URL of the keys from the issuer's configuration, and downloads them. */
-    private Resource download(URL configuration) throws IOException {
-        isUpToDate = false;
-        try {
-            String keysUrl =
-                    parse(http.retrieveResource(configuration)).path("jwks_uri").asString();
-            Resource keys = http.retrieveResource(URI.create(keysUrl).toURL());
-            isUpToDate = parse(keys).has("keys");
-            return keys;
-        } catch (JacksonException | IllegalArgumentException e) { // The issuer may send a maintenance page.
-            throw new IOException(e);
-        }
+    boolean hasLastDownloadFailed() {
+        return hasLastDownloadFailed;
     }
 
-    private static JsonNode parse(Resource response) {
-        return JsonMapper.shared().readTree(response.getContent());
+    /** Reads the URL of the keys from the issuer's configuration, and downloads them. */
+    private Resource download(URL configuration) throws IOException {
+        try {
+            JsonNode settings = JsonMapper.shared()
+                    .readTree(http.retrieveResource(configuration).getContent());
+            Resource keys = http.retrieveResource(
+                    URI.create(settings.path("jwks_uri").asString()).toURL());
+            JWKSet.parse(keys.getContent()); // Fails if the issuer sends a maintenance page instead.
+            hasLastDownloadFailed = false;
+            return keys;
+        } catch (IOException | ParseException | RuntimeException e) {
+            hasLastDownloadFailed = true;
+            if (logLimit.tryAcquire()) {
+                log.warn(
+                        "The keys of the token issuer at {} cannot be loaded, so requests whose key is not yet known get 503: {}",
+                        configuration,
+                        LogFormatUtils.formatValue(e, 300, true));
+            }
+            throw new IOException(e);
+        }
     }
 }

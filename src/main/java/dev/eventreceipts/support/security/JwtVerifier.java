@@ -21,6 +21,7 @@ public final class JwtVerifier {
     private final String issuer;
     private final String audience;
     private final Predicate<JWTClaimsSet> isExpected;
+    private final IssuerKeys keys;
     private final NimbusJwtDecoder decoder;
 
     /** @param subject the claim {@code sub}, or a verified {@code email} */
@@ -32,7 +33,8 @@ public final class JwtVerifier {
         this.issuer = issuer;
         this.audience = audience;
         this.isExpected = isExpected;
-        this.decoder = NimbusJwtDecoder.withJwkSource(new IssuerKeys(issuer))
+        this.keys = new IssuerKeys(issuer);
+        this.decoder = NimbusJwtDecoder.withJwkSource(keys)
                 .jwsAlgorithms(algorithms -> algorithms.addAll(List.of(SignatureAlgorithm.values())))
                 .build();
         // Access tokens have a type of their own (RFC 9068 section 4).
@@ -68,6 +70,11 @@ public final class JwtVerifier {
                     "The keys of " + issuer + " cannot be loaded now. Send the delivery again.",
                     e);
         }
+    }
+
+    /** Whether the last attempt to download the issuer's keys has failed. */
+    public boolean isIssuerUnreachable() {
+        return keys.hasLastDownloadFailed();
     }
 
     /** Checks the claims without verifying the signature, so that a token for somebody else causes no download. */

@@ -68,6 +68,28 @@ paths:
           headers:
             WebHook-Allowed-Origin: { schema: { type: string } }
             WebHook-Allowed-Rate: { schema: { type: string } }
+  /events/check:
+    post:
+      operationId: checkEvent
+      summary: Checks whether every consumer would accept an event, or a batch of events
+      description: >-
+        Takes the same credentials and requests as a delivery, and has a separate rate limit of the same size. It stores
+        nothing, and cannot see duplicates or identity conflicts. A failed check is never answered with 2xx.
+      security: [{ producer: [] }]
+      # ApiDescription adds the parameters and the body of a delivery.
+      responses:
+        "200":
+          description: Every consumer accepts or filters every event
+          content:
+            application/json: { schema: { $ref: "#/components/schemas/EventCheckResult" } }
+        "400": { $ref: "#/components/responses/Problem", description: An event is invalid }
+        "401": { $ref: "#/components/responses/Problem", description: Credentials are missing or wrong }
+        "403": { $ref: "#/components/responses/Problem", description: The producer may not use this source }
+        "413": { $ref: "#/components/responses/Problem", description: The event is too large }
+        "415": { $ref: "#/components/responses/Problem", description: The media type or encoding is not supported }
+        "422": { $ref: "#/components/responses/Problem", description: "A consumer rejects an event, or none subscribes to it" }
+        "429": { $ref: "#/components/responses/Problem", description: The rate limit of checks is exceeded }
+        "503": { $ref: "#/components/responses/Problem", description: The database is unavailable or overloaded }
   /webhooks/{producer}:
     parameters:
       - { in: path, name: producer, required: true, schema: { type: string } }
@@ -171,6 +193,7 @@ components:
         event: { $ref: "#/components/schemas/EventSummary" }
         receipts: { type: array, items: { $ref: "#/components/schemas/Receipt" } }
         violations: { type: array, items: { $ref: "#/components/schemas/RuleViolation" } }
+        consumers: { type: array, description: in a check only, items: { $ref: "#/components/schemas/ConsumerVerdict" } }
         rejection: { type: string, description: the link to the stored rejection }
         items:
           type: array
@@ -183,6 +206,29 @@ components:
         detail: { type: string }
         instance: { type: string }
         reason: { type: string, description: "a stable code, such as missing-id" }
+
+    EventCheckResult:
+      type: object
+      description: What the consumers would do with an event, or with the items of a batch.
+      required: [effect]
+      properties:
+        effect: { type: boolean, description: always false }
+        event: { $ref: "#/components/schemas/EventSummary" }
+        consumers: { type: array, items: { $ref: "#/components/schemas/ConsumerVerdict" } }
+        items:
+          type: array
+          description: the results of a batch, in the order of its events
+          items: { $ref: "#/components/schemas/EventCheckResult" }
+
+    ConsumerVerdict:
+      type: object
+      description: What one consumer would do with an event. It has either a projection, a condition or violations.
+      required: [consumer]
+      properties:
+        consumer: { type: string }
+        projection: { description: "the values that the consumer would read, a JSON object" }
+        filteredBy: { type: string, description: the condition that the event does not meet }
+        violations: { type: array, items: { $ref: "#/components/schemas/RuleViolation" } }
 
     Problem:
       type: object
@@ -204,6 +250,7 @@ components:
         event: { $ref: "#/components/schemas/EventSummary" }
         receipts: { type: array, items: { $ref: "#/components/schemas/Receipt" } }
         violations: { type: array, items: { $ref: "#/components/schemas/RuleViolation" } }
+        consumers: { type: array, description: in a check only, items: { $ref: "#/components/schemas/ConsumerVerdict" } }
         rejection: { type: string, description: the link to the stored rejection }
         items:
           type: array

@@ -120,7 +120,7 @@ class BodyReaderTests {
     @SuppressWarnings("NullAway") // A ping does not reach the collaborators that are null.
     void unauthenticatedPingReservesNoMemoryForProcessing() throws IOException {
         ProducerRegistry producers = TestProducers.of("slack.secrets=made-up-secret");
-        var authentication = new ProducerAuthentication(producers, null, null, null, clock, null, null) {
+        var authentication = new ProducerAuthentication(producers, null, null, null, clock, null, null, null) {
             @Override
             List<String> findSecrets(Provider provider, @Nullable String tenant) {
                 return provider.secrets();

@@ -246,7 +246,7 @@ class ApiIntegrationTests {
     void descriptionGroupsOperationsAndBeginsWithEventsAndReceipts() {
         JsonNode description = get("/api/openapi.json").body();
 
-        assertThat(description.path("paths").propertyNames()).startsWith("/events", "/receipts");
+        assertThat(description.path("paths").propertyNames()).startsWith("/events", "/events/check", "/receipts");
         assertThat(description.at("/paths/~1events/post/tags")).containsExactly(description.at("/tags/0/name"));
         assertThat(description.at("/paths/~1receipts/get/tags")).containsExactly(description.at("/tags/1/name"));
         assertThat(description.findParents("operationId"))

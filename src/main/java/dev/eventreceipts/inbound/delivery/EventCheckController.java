@@ -1,0 +1,76 @@
+package dev.eventreceipts.inbound.delivery;
+
+import dev.eventreceipts.core.cloudevent.Delivery;
+import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.ledger.Candidate;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.inbound.delivery.BodyReader.Body;
+import dev.eventreceipts.inbound.delivery.DeliveryResponseFactory.Response;
+import dev.eventreceipts.inbound.delivery.ProducerAuthentication.PendingSender;
+import dev.eventreceipts.inbound.delivery.ValidationService.Envelopes;
+import dev.eventreceipts.support.security.AccessRules;
+import io.swagger.v3.oas.annotations.Hidden;
+import jakarta.servlet.http.HttpServletRequest;
+import java.util.List;
+import org.springframework.http.ResponseEntity;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/**
+ * Tells a producer's build whether every consumer would accept an event. A check has the credentials, modes and limits
+ * of a delivery, and runs both steps of the {@link ValidationService}. It stops before the ledger, so it stores
+ * nothing, and cannot see duplicates or identity conflicts.
+ *
+ * <p>The check has its own path, because an instance of an older release would ignore a flag and record the event.
+ */
+@Hidden // deliveries.yaml describes this operation.
+@RestController
+class EventCheckController {
+
+    private static final String PATH = "/events/check";
+
+    private final ProducerAuthentication authentication;
+    private final BodyReader bodies;
+    private final ContractRegistry contracts;
+    private final ValidationService validation;
+    private final RateLimiter rateLimits;
+
+    EventCheckController(
+            ProducerAuthentication authentication,
+            BodyReader bodies,
+            ContractRegistry contracts,
+            ValidationService validation,
+            RateLimiter rateLimits) {
+        this.authentication = authentication;
+        this.bodies = bodies;
+        this.contracts = contracts;
+        this.validation = validation;
+        this.rateLimits = rateLimits;
+    }
+
+    /** Whether a request is a check, which must not appear among the deliveries in metrics, traffic or incidents. */
+    static boolean isCheck(HttpServletRequest request) {
+        return AccessRules.path(request).equals(PATH);
+    }
+
+    @PostMapping(PATH)
+    ResponseEntity<Object> checkEvent(HttpServletRequest request) {
+        PendingSender sender = authentication.checkHeaders(request);
+        try (Body body = bodies.read(request)) {
+            String producer = sender.verify(body.bytes());
+            body.admit();
+            return check(DeliveryController.toDelivery(producer, request, body.bytes()))
+                    .toEntity();
+        }
+    }
+
+    private Response check(Delivery delivery) {
+        Contracts snapshot = contracts.fresh();
+        Envelopes envelopes = validation.checkEnvelopesWithoutSplitting(delivery);
+        rateLimits.consumeForCheck(delivery.producer(), envelopes.countEvents());
+        List<Candidate> candidates = validation.checkContracts(envelopes, snapshot);
+        return envelopes.batch()
+                ? EventCheckResponseFactory.respondToBatch(candidates)
+                : EventCheckResponseFactory.respond(candidates.get(0));
+    }
+}
