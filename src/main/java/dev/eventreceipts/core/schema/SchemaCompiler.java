@@ -11,7 +11,6 @@ import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.keyword.AbstractKeyword;
 import com.networknt.schema.keyword.AbstractKeywordValidator;
-import com.networknt.schema.keyword.KeywordType;
 import com.networknt.schema.keyword.KeywordValidator;
 import com.networknt.schema.path.NodePath;
 import dev.eventreceipts.core.schema.SchemaFile.Part;
@@ -22,7 +21,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonPointer;
@@ -33,9 +31,6 @@ import tools.jackson.databind.JsonNode;
  * the class path, cannot find a file by its path below an {@code $id}, and may fail only when an event arrives.
  */
 final class SchemaCompiler {
-
-    /** The members of a schema that may be objects, although they validate nothing. */
-    private static final Pattern ANNOTATION = Pattern.compile("default|examples?|externalDocs|xml|x-.*");
 
     private record Target(Part part, SchemaDraft draft) {}
 
@@ -60,32 +55,13 @@ final class SchemaCompiler {
 
     /** @throws InvalidContractException if the schema, or one that it refers to, cannot be used */
     static Schema compile(Part root, SchemaResolver resolver) {
-        requireSchema(root, root);
+        SchemaRecognizer.checkRoot(root);
         var compiler = new SchemaCompiler();
         Schema schema = compiler.compilePart(root, SchemaDraft.DRAFT_2020);
         while (!compiler.unlinked.isEmpty()) {
             compiler.unlinked.remove().link(resolver);
         }
         return schema;
-    }
-
-    /**
-     * Refuses a message, a response or a similar part of an API description, which has nested objects but no keyword.
-     *
-     * @param from where the part is selected. An API description may keep such a part in a file of its own
-     */
-    private static void requireSchema(Part part, Part from) {
-        JsonNode node = part.node();
-        boolean hasKeyword = Stream.of(KeywordType.values())
-                .anyMatch(keyword -> keyword != KeywordType.ID && node.has(keyword.getValue()));
-        boolean hasOtherObjects = node.isArray()
-                || node.propertyStream()
-                        .anyMatch(member -> member.getValue().isObject()
-                                && !ANNOTATION.matcher(member.getKey()).matches());
-        if ((part.file().isApiDescription() || from.file().isApiDescription()) && hasOtherObjects && !hasKeyword) {
-            throw part.invalid("this part of an API description is not a schema, and would accept any data. Select a"
-                    + " schema, such as #/components/schemas/Order or #/components/messages/OrderPaid/payload");
-        }
     }
 
     /** @param inherited the draft of the referring schema, which applies if the file declares none */
@@ -172,7 +148,7 @@ final class SchemaCompiler {
                 throw place.invalid("a reference must be text. In YAML, put it in quotes, because # starts a comment");
             }
             Part part = resolver.resolve(place, reference);
-            requireSchema(part, place);
+            SchemaRecognizer.checkApiPart(part, place);
             target = compilePart(part, draft);
             isDynamic = !getKeyword().equals("$ref") && part.equals(dynamicAnchor(part));
         }

@@ -50,9 +50,12 @@ final class SchemaDialects {
             "relative-json-pointer",
             "regex");
 
-    /** A definition is compiled only if it is referred to, and encoded content is never decoded. */
+    /**
+     * A definition is compiled only if it is referred to, and encoded content is never decoded. The library would
+     * refuse the {@code id} of draft 4 in later drafts.
+     */
     private static final List<String> NOT_VALIDATING =
-            List.of("definitions", "$defs", "contentEncoding", "contentMediaType");
+            List.of("id", "definitions", "$defs", "contentEncoding", "contentMediaType");
 
     /** The keywords that may visit each member, item or character of a value within one of the library's steps. */
     private static final List<String> SCANNING = List.of(

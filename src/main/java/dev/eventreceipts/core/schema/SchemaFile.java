@@ -161,8 +161,10 @@ public final class SchemaFile {
         if (dialect.contains("draft-0") && schema.has("$ref") && !schema.has("$schema")) {
             return place; // Up to draft 7, whatever stands beside $ref is ignored.
         }
+        // Jackson's generator names no draft, and refers to nested schemas by ids with this prefix.
+        boolean isFromJackson = stringAt(schema, "id", "").startsWith("urn:jsonschema:");
         boolean mayBeDraft4 = dialect.contains("draft-04")
-                || (dialect.isEmpty() && place.pointer().isEmpty());
+                || (dialect.isEmpty() && (place.pointer().isEmpty() || isFromJackson));
         // $id also counts in draft 4, because publishers such as Google use it there.
         Reference id = Reference.parse(stringAt(schema, "$id", mayBeDraft4 ? stringAt(schema, "id", "") : ""));
         Part part = id.address().isEmpty()

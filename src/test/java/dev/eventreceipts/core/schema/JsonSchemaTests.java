@@ -140,6 +140,57 @@ class JsonSchemaTests {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {"orderId":{"type":"string"}}                          | orderId is not a keyword
+            {"orderId":{"type":"string"},"items":{"type":"array"}} | orderId is not a keyword
+            {"title":{"type":"string"}}                            | title is not a keyword
+            {"id":"order-1","description":"Tea"}                   | id is not a keyword
+            {"title":"Invoice","format":"pdf","readOnly":true,"n":1} | n is not a keyword
+            {"subject":"orders","version":1,"id":7,"schema":"{}"}  | registry
+            {"$schema":"http://json-schema.org/schema#","a":{}}    | a is not a keyword
+            {"type":"order.paid","id":"evt-1"}                     | #/type: this is not valid
+            {"title":"Shop","$defs":{"Order":{"type":"object"}}}   | as in order.json#/$defs/Order
+            {"definitions":{"a/b":{"type":"object"}},"version":1}  | as in order.json#/definitions/a~1b
+            """)
+    void fileThatWouldValidateNothingIsRefused(String schema, String problem) {
+        assertThatExceptionOfType(InvalidContractException.class)
+                .isThrownBy(() -> schema(schema))
+                .withMessageContaining(problem);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {}
+            true
+            {"title":"Any","description":"Any data","$comment":"","default":{},"deprecated":true,"x-owner":{}}
+            {"$schema":"http://json-schema.org/draft-04/schema#","id":"urn:any"}
+            {"contentMediaType":"application/json","contentSchema":{"type":"object"}}
+            {"then":false}
+            {"else":false}
+            {"additionalItems":false}
+            {"type":"object","javaType":"Order"}
+            {"$schema":"http://json-schema.org/schema#","items":false,"javaType":"Orders"}
+            """)
+    void schemaMayAcceptAnyObjectOnPurpose(String schema) {
+        assertThat(violations(schema, "{\"a\":1}")).isEmpty();
+    }
+
+    /** Jackson's generator names no draft, and refers to a class that occurs twice by its {@code id}. */
+    @Test
+    void schemaOfJacksonsGeneratorValidates() {
+        String schema = """
+                {"type": "object", "id": "urn:jsonschema:shop:Order", "properties": {
+                  "id": {"type": "string"},
+                  "from": {"type": "object", "id": "urn:jsonschema:shop:Address", "properties": {"zip": {"type": "string"}}},
+                  "to": {"type": "object", "$ref": "urn:jsonschema:shop:Address"}}}""";
+
+        assertThat(violations(schema, "{\"id\":\"a\",\"to\":{\"zip\":\"1\"}}")).isEmpty();
+        assertThat(violations(schema, "{\"id\":1,\"from\":{\"zip\":1},\"to\":{\"zip\":1}}"))
+                .extracting(Violation::location)
+                .containsExactly("/id", "/from/zip", "/to/zip");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"{\"$ref\":\"#\"}", "{\"if\":{\"required\":[\"a\"]},\"then\":{\"$ref\":\"#\"}}"})
     void referenceThatCannotBeFollowedIsAViolation(String schema) {
         assertThat(violations(schema, "{\"a\":1}"))
@@ -194,7 +245,7 @@ class JsonSchemaTests {
             })
     void eachDraftComparesByValueAndChecksFormats(String draft) {
         String schema = """
-                {"$schema": "%s", "x-unknown": 1, "examples": {}, "required": [], "properties": {
+                {"$schema": "%s", "id": "urn:order", "x-unknown": 1, "examples": {}, "required": [], "properties": {
                   "a": {"uniqueItems": true}, "b": {"enum": [[1]]}, "c": {"format": "date-time"}}}""".formatted(draft);
 
         String data = """

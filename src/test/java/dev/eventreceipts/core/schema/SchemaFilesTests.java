@@ -79,6 +79,14 @@ class SchemaFilesTests {
     }
 
     @Test
+    void partThatAFragmentSelectsMustBeASchema() {
+        var files = Map.of("a.yaml", "{type: object, $defs: {Order: {orderId: {type: string}}}}");
+
+        assertRefused("a.yaml#/$defs/Order", files, "a.yaml#/$defs/Order: orderId is not a keyword");
+        assertRefused("a.yaml#/$defs", files, "a.yaml#/$defs: Order is not a keyword");
+    }
+
+    @Test
     void violationNamesTheReferencedFile() {
         JsonSchema schema = load("a.yaml", Map.of("a.yaml", "$ref: n.yaml", "n.yaml", "minimum: 2"));
 
