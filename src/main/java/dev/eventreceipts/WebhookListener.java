@@ -135,6 +135,9 @@ public @interface WebhookListener {
      * pass. {@code =*} and {@code !=*} only test whether a value is present. A null filters the event, unless it is a
      * required top-level component of the method's record: that needs a {@code ?} too, or the event is rejected.
      *
+     * <p>A condition cannot search a list. Comparing a list that has items rejects the event even with a {@code ?}, and
+     * a pointer cannot have the step {@code *}. Test the items in the method instead.
+     *
      * <p>If the pointer is one of the places of a top-level component of the method's record, the condition sees that
      * component's JSON value, wherever it was found. An optional component does not replace the {@code ?}.
      *

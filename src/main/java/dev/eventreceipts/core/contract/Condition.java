@@ -24,6 +24,8 @@ public record Condition(String place, boolean isOptional, boolean isNegated, Str
     static final String ADVICE_ON_ALTERNATIVES =
             "To accept one of several values, test them with an if in the listener or the service";
 
+    static final String ADVICE_ON_LISTS = "Test the items with an if in the listener or the service";
+
     /**
      * A JSON Pointer or an attribute, an optional {@code ?}, {@code =} or {@code !=} but not {@code ==}, and a value.
      */
@@ -54,6 +56,9 @@ public record Condition(String place, boolean isOptional, boolean isNegated, Str
                         + " The operators are =, !=, ?= and ?!=");
         String place = parts.group("place");
         String pattern = parts.group("pattern");
+        refuseIf(
+                (place + "/").contains("/*/"),
+                "has the step * in its pointer, but conditions cannot search lists or objects. " + ADVICE_ON_LISTS);
         refuseIf(
                 QUOTED.matcher(pattern).matches(),
                 "has the quoted value %s, whose quotes would be compared too. Write it without quotes"
@@ -106,9 +111,16 @@ public record Condition(String place, boolean isOptional, boolean isNegated, Str
         return pattern.equals("*");
     }
 
-    /** Whether this condition can decide about a value. A comparison without {@code ?} needs a plain value or null. */
+    /**
+     * Whether this condition can decide about a value. A comparison without {@code ?} needs a plain value or null. No
+     * comparison can decide about a list with items, because its author would expect a search.
+     */
     boolean canTest(JsonNode value) {
-        return isComparable(value) || isOptional || testsPresence();
+        return isComparable(value) || (isOptional && !hasItems(value)) || testsPresence();
+    }
+
+    static boolean hasItems(JsonNode value) {
+        return value.isArray() && !value.isEmpty();
     }
 
     static boolean isComparable(JsonNode value) {

@@ -4,8 +4,8 @@ import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.ContractPart.FieldReference;
+import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
@@ -72,24 +72,44 @@ final class ConditionEvaluator {
         JsonPointer pointer = read == null
                 ? JsonPointer.compile(condition.place())
                 : accepted.placeOf(read.field(), data).append(read.member());
-        String need = unmetNeed(read, pointer);
-        if (need != null) {
-            return new Result(false, violation(condition, Reason.MISSING_DATA_FIELD, nameOf(condition), need));
+        List<JsonPointer> places = placesOf(read, pointer);
+        for (JsonPointer place : places) {
+            String need = DataForm.unmetNeed(event, data, place);
+            if (need != null) {
+                return new Result(false, violation(condition, Reason.MISSING_DATA_FIELD, nameOf(condition), need));
+            }
+        }
+        for (JsonPointer place : places) {
+            JsonPointer list = listWithoutIndex(place);
+            if (list != null && !condition.testsPresence()) {
+                String name =
+                        read != null && read.member().matches() ? read.field().name() : nameOf(condition);
+                return rejectList(condition, Reason.MISSING_DATA_FIELD, name, list);
+            }
         }
         return read == null
                 ? testValue(condition, lookUp(data, pointer), nameOf(condition), pointer)
                 : testField(condition, read, pointer);
     }
 
-    /** Checks the form of the data. A field that was not found may be hidden at any of its places. */
-    private @Nullable String unmetNeed(@Nullable FieldReference read, JsonPointer pointer) {
-        if (read == null || !data.at(accepted.placeOf(read.field(), data)).isMissingNode()) {
-            return DataForm.unmetNeed(event, data, pointer);
+    /** Where the form of the data matters. A field that was not found may be hidden at any of its places. */
+    private List<JsonPointer> placesOf(@Nullable FieldReference read, JsonPointer pointer) {
+        return read == null || !data.at(accepted.placeOf(read.field(), data)).isMissingNode()
+                ? List.of(pointer)
+                : accepted.placesOf(read.field());
+    }
+
+    /**
+     * The place of a list with items that a pointer enters by a name, as {@code /labels/name} does; null if there is
+     * none. The value would otherwise count as omitted, although the items may have it.
+     */
+    private @Nullable JsonPointer listWithoutIndex(JsonPointer pointer) {
+        for (JsonPointer place = pointer; !place.matches(); place = place.head()) {
+            if (Condition.hasItems(data.at(place.head())) && !place.last().mayMatchElement()) {
+                return place.head();
+            }
         }
-        return accepted.placesOf(read.field()).stream()
-                .flatMap(place -> Stream.ofNullable(DataForm.unmetNeed(event, data, place)))
-                .findFirst()
-                .orElse(null);
+        return null;
     }
 
     private Result testAttribute(Condition condition) {
@@ -134,7 +154,7 @@ final class ConditionEvaluator {
         if (condition.testsPresence() || Condition.isComparable(value)) {
             return Result.LEFT_TO_FIELD;
         }
-        return condition.isOptional()
+        return condition.canTest(value)
                 ? Result.of(condition, value)
                 : reject(condition, Reason.INVALID_DATA_FIELD, read.field().name(), value, pointer);
     }
@@ -178,6 +198,9 @@ final class ConditionEvaluator {
     }
 
     private Result reject(Condition condition, Reason reason, String name, JsonNode value, JsonPointer pointer) {
+        if (Condition.hasItems(value)) {
+            return rejectList(condition, reason, name, pointer);
+        }
         String problem = value.isMissingNode()
                 ? "needs a value at %s, but the event has none".formatted(pointer)
                 : "cannot compare the %s at %s".formatted(value.isArray() ? "list" : "object", pointer);
@@ -190,6 +213,11 @@ final class ConditionEvaluator {
                 + " contract file. If the value has only one place in this version, correct the condition instead";
         String need = String.join(". ", problem, advice, adviseOnOmission(condition));
         return new Result(false, violation(condition, reason, name, need).at(pointer.toString()));
+    }
+
+    private Result rejectList(Condition condition, Reason reason, String name, JsonPointer list) {
+        String need = "cannot search the list at %s. %s".formatted(list, Condition.ADVICE_ON_LISTS);
+        return new Result(false, violation(condition, reason, name, need).at(list.toString()));
     }
 
     private static String adviseOnOmission(Condition condition) {

@@ -47,7 +47,7 @@ class ConditionTests {
             /metadata/app?=shop              | "{}"                       | missing-data-metadata/app
             /metadata/app?=shop              | {"metadata":"{}"}          | missing-data-metadata/app
             /coupon?!=FREE                   | {}                         | passes
-            /coupon?!=FREE                   | {"coupon":["FREE"]}        | passes
+            /coupon?!=FREE                   | {"coupon":["FREE"]}        | invalid-data-coupon
             /coupon?!=FREE                   | {"coupon":"FREE"}          | filtered
             /coupon=*                        | {}                         | filtered
             /coupon?=*                       | {"coupon":{}}              | passes
@@ -71,7 +71,11 @@ class ConditionTests {
             /a/b?=x  | {}                | filtered
             /a/b?=x  | {"a":"id"}        | filtered
             /a/b?=x  | {"a":"{}"}        | rejected
-            /a/b?=x  | {"a":{"b":["x"]}} | filtered
+            /a/b?=x  | {"a":{"b":["x"]}} | rejected
+            /a/b?!=x | {"a":{"b":["x"]}} | rejected
+            /a/b?=x  | {"a":[{"b":"x"}]} | rejected
+            /a/b?=x  | {"a":{"b":[]}}    | filtered
+            /a/b?=x  | {"a":[]}          | filtered
             /a/b?=x  | {"a":{"b":"x"}}   | passes
             """)
     void resultIsTheSameWhetherOrNotTheConsumerReadsTheValue(String when, String data, String expected) {
@@ -113,6 +117,54 @@ class ConditionTests {
         assertThat(describe(verdict(when, field, data))).isEqualTo(expected);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            /a=x      | ``                                      | {"a":["x"]}       | /a
+            /a?=x     | ``                                      | {"a":["x","y"]}   | /a
+            /a?!=y    | ``                                      | {"a":["x","y"]}   | /a
+            /a/b?!=x  | ``                                      | {"a":[{"b":"x"}]} | /a
+            /a/0/b?=x | ``                                      | {"a":[[{"b":1}]]} | /a/0
+            /a?=x     | { field: a, type: array }               | {"a":["x"]}       | /a
+            /a?=x     | { field: a, type: string }              | {"a":["x"]}       | /a
+            /a?=x     | { field: a, type: array, default: [x] } | {}                | /a
+            """)
+    void conditionCannotSearchAList(String when, String field, String data, String list) {
+        assertThat(verdict(when, field, data))
+                .isInstanceOfSatisfying(
+                        Verdict.Rejected.class,
+                        rejected -> assertThat(rejected.violations().get(0).detail())
+                                .contains(when, "cannot search the list at " + list + ".", "with an if")
+                                .doesNotContain("on purpose"));
+    }
+
+    @Test
+    void conditionCannotSearchAnAdaptedList() {
+        ConsumerContract contract = read("""
+                id: a
+                types: [paid]
+                when: [/labels?=urgent]
+                accepts: [{ version: 1, adapt: [{ field: labels, pointer: /tags }] }]
+                reads: [{ field: labels, type: array }]
+                """);
+        var event = new EventBuilder().type("paid").json(JsonValues.parse("{\"tags\":[\"urgent\"]}"));
+
+        assertThat(describe(contract.verdict(event.build()))).isEqualTo("invalid-data-labels");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            /a?=x       | {"a":[]}          | filtered
+            /a?!=x      | {"a":[]}          | passes
+            /a=*        | {"a":["x"]}       | passes
+            /a?!=*      | {"a":["x"]}       | filtered
+            /a/b=*      | {"a":[{"b":"x"}]} | filtered
+            /a/0/b?=x   | {"a":[{"b":"x"}]} | passes
+            /a?=x, /b=1 | {"a":["x"],"b":2} | filtered
+            """)
+    void listIsAcceptedIfItNeedsNoSearch(String when, String data, String expected) {
+        assertThat(describe(verdict(when, "", data))).isEqualTo(expected);
+    }
+
     @Test
     void rejectionOfANullNamesTheQuestionMark() {
         var rejected = (Verdict.Rejected) verdict("/status=paid", STATUS, "{\"status\":null}");
@@ -152,6 +204,9 @@ class ConditionTests {
             /amount>=100              ; Test a range with an if
             sequence <= 100           ; Test a range with an if
             /amount > = 100           ; Test a range with an if
+            /labels/*?=urgent         ; cannot search lists
+            /labels/*/name=bug        ; cannot search lists
+            /*=*                      ; cannot search lists
             /coupon! =FREE            ; The operators are
             subject=1, subject=1.0    ; no event can meet
             /mode='live'              ; without quotes
@@ -180,6 +235,7 @@ class ConditionTests {
                 "/rule=a&&b||c",
                 "/city='s-Hertogenbosch",
                 "/a=nullable",
+                "/path=/a/*/b",
                 "/a=1.5, /a=1.50",
                 "/a=x, /a=x",
                 "/a=x*, /a=*y",
