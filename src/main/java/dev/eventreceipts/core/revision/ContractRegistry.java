@@ -4,6 +4,7 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.schema.InvalidContractException;
+import dev.eventreceipts.core.schema.SchemaFiles;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.web.ProblemException;
 import java.time.Duration;
@@ -27,6 +28,7 @@ public class ContractRegistry {
 
     private final LocalContractRegistry localContracts;
     private final FileContractSource files;
+    private final ForwardContractSource forwarding;
     private final RevisionCoordinator coordinator;
     private final RevisionWriter revisionWriter;
     private final InstanceTable instances;
@@ -34,11 +36,13 @@ public class ContractRegistry {
     ContractRegistry(
             LocalContractRegistry localContracts,
             FileContractSource files,
+            ForwardContractSource forwarding,
             RevisionCoordinator coordinator,
             RevisionWriter revisionWriter,
             InstanceTable instances) {
         this.localContracts = localContracts;
         this.files = files;
+        this.forwarding = forwarding;
         this.coordinator = coordinator;
         this.revisionWriter = revisionWriter;
         this.instances = instances;
@@ -215,10 +219,40 @@ public class ContractRegistry {
      */
     public ConsumerContract parse(String text) {
         var yaml = new ContractYaml("", text);
-        Optional<ConsumerContract> active = freshIfAvailable().find(yaml.id());
-        Map<String, String> schemas = active.map(ConsumerContract::schemas).orElse(Map.of());
-        ConsumerContract contract = yaml.read(files.schemas().with(schemas));
+        Map<String, String> schemas = freshIfAvailable()
+                .find(yaml.id())
+                .map(ConsumerContract::schemas)
+                .orElse(Map.of());
+        return parse(yaml, files.schemas().with(schemas));
+    }
 
+    /**
+     * Reads a directory of contracts that is submitted for a check as a zip file. Unlike {@link #parse(String)}, this
+     * method uses none of the deployed schemas.
+     *
+     * @throws InvalidContractException if the archive or one of its contracts is invalid
+     * @throws ProblemException with 413 if the archive unpacks to too many bytes or entries
+     */
+    public Contracts parseArchive(byte[] zip) {
+        DirectoryContent content = DirectoryArchive.read(zip);
+        List<Declaration> declarations = content.declarations(yaml -> parse(yaml, content.schemas()));
+        declarations.forEach(localContracts::checkFile);
+        return Declaration.toContracts(declarations);
+    }
+
+    /** The ids of the consumers that this instance would no longer declare if their contract files were deleted. */
+    public List<String> findConsumersThatNeedFiles() {
+        return localContracts.declarations().values().stream()
+                .filter(declaration ->
+                        !declaration.isListener() && !declaration.origin().equals(Declaration.SAMPLE))
+                .map(declaration -> declaration.contract().id())
+                .filter(id -> !forwarding.isForwardingConsumer(id))
+                .toList();
+    }
+
+    private ConsumerContract parse(ContractYaml yaml, SchemaFiles schemas) {
+        ConsumerContract contract = yaml.read(schemas);
+        Optional<ConsumerContract> active = freshIfAvailable().find(contract.id());
         Set<String> targets = instances.findTargets();
         Set<String> producers = new TreeSet<>();
         active.map(ConsumerContract::deliverTo).ifPresent(targets::add);

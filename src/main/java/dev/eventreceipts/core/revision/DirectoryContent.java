@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** The contract files of a directory, and the schemas that they may name, as they were at one moment. */
 final class DirectoryContent {
@@ -37,7 +38,7 @@ final class DirectoryContent {
 
     /** YAML files in subdirectories are schemas. */
     private boolean isContract(Path file) {
-        return directory.equals(file.getParent()) && file.toString().matches(".*\\.ya?ml");
+        return directory.relativize(file).getNameCount() == 1 && file.toString().matches(".*\\.ya?ml");
     }
 
     boolean hasContracts() {
@@ -54,11 +55,16 @@ final class DirectoryContent {
      * @throws InvalidContractException if one is invalid, or if there is none
      */
     List<Declaration> declarations(ProducerRegistry producers) {
+        return declarations(yaml -> parse(yaml, producers));
+    }
+
+    /** All contracts, each as the given function parses and validates it. */
+    List<Declaration> declarations(Function<ContractYaml, ConsumerContract> parser) {
         List<Declaration> declarations = new ArrayList<>();
         Set<String> ids = new HashSet<>();
         for (Path file : contractFiles()) {
             var yaml = new ContractYaml(file.toString(), text(file));
-            ConsumerContract contract = parse(yaml, producers);
+            ConsumerContract contract = parser.apply(yaml);
             if (!ids.add(contract.id())) {
                 throw yaml.invalid("/id", contract.id() + " is already used in another file");
             }

@@ -1,9 +1,9 @@
 package dev.eventreceipts.core.revision;
 
+import dev.eventreceipts.core.cloudevent.StrictJson;
 import dev.eventreceipts.core.schema.SchemaFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -50,7 +50,7 @@ final class DirectoryScanner {
     private void collect(Path parent, Path root, Set<Path> ancestors, Map<Path, Optional<String>> texts) {
         for (Path file : list(parent)) {
             Optional<Path> inside = realPath(file).filter(real -> real.startsWith(root));
-            if (FILE_NAME.matcher(file.toString()).matches() && Files.isRegularFile(file)) {
+            if (isContractOrSchema(file) && Files.isRegularFile(file)) {
                 texts.put(file, inside.flatMap(real -> readIfChanged(file, real)));
             } else if (inside.isPresent() && Files.isDirectory(file) && ancestors.add(inside.get())) {
                 collect(file, root, ancestors, texts);
@@ -59,11 +59,18 @@ final class DirectoryScanner {
         }
     }
 
+    static boolean isContractOrSchema(Path file) {
+        return FILE_NAME.matcher(file.toString()).matches();
+    }
+
     /** Hidden files are left out: those of editors, and those behind the links of a Kubernetes ConfigMap. */
+    static boolean isHidden(Path file) {
+        return file.getFileName().toString().startsWith(".");
+    }
+
     private static List<Path> list(Path parent) {
         try (Stream<Path> files = Files.list(parent)) {
-            return files.filter(file -> !file.getFileName().toString().startsWith("."))
-                    .toList();
+            return files.filter(file -> !isHidden(file)).toList();
         } catch (IOException | UncheckedIOException e) {
             return List.of();
         }
@@ -90,7 +97,8 @@ final class DirectoryScanner {
                     && cached.attributes().equals(attributes)) {
                 return cached.text();
             }
-            Optional<String> text = Files.size(real) > SchemaFile.MAX_BYTES ? Optional.empty() : readText(real);
+            Optional<String> text =
+                    Files.size(real) > SchemaFile.MAX_BYTES ? Optional.empty() : decode(Files.readAllBytes(real));
             if (attributes.values().stream()
                     .noneMatch(value ->
                             value instanceof FileTime time && time.toInstant().isAfter(settled))) {
@@ -103,12 +111,8 @@ final class DirectoryScanner {
     }
 
     /** The text without a byte order mark; empty if it is not UTF-8. */
-    private static Optional<String> readText(Path file) throws IOException {
-        try {
-            String text = Files.readString(file);
-            return Optional.of(text.startsWith("\uFEFF") ? text.substring(1) : text);
-        } catch (CharacterCodingException e) {
-            return Optional.empty();
-        }
+    static Optional<String> decode(byte[] bytes) {
+        return Optional.ofNullable(StrictJson.decodeUtf8(bytes))
+                .map(text -> text.startsWith("\uFEFF") ? text.substring(1) : text);
     }
 }

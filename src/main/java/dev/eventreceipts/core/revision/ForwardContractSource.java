@@ -54,6 +54,12 @@ public class ForwardContractSource implements ContractSource {
                 .toList();
     }
 
+    /** Whether {@code forward-to} declares this consumer if no file does. */
+    boolean isForwardingConsumer(String consumer) {
+        return producers.forwardUrls().keySet().stream()
+                .anyMatch(producer -> idOf(producer).equals(consumer));
+    }
+
     private boolean isInFile(String consumer) {
         return files.declarations().stream()
                 .anyMatch(file -> file.contract().id().equals(consumer));

@@ -91,17 +91,27 @@ class LocalContractRegistry implements MeterBinder {
                 origins.add(source.origin());
             }
             for (Declaration declaration : declared) {
-                sources.forEach(each -> each.checkCompatible(declaration));
-                String id = declaration.contract().id();
-                Declaration other = byId.put(id, declaration);
-                if (other != null) {
-                    throw new InvalidContractException(
-                            declaration.origin(), "the id %s is already used in %s".formatted(id, other.origin()));
-                }
+                check(declaration, byId.put(declaration.contract().id(), declaration));
             }
         }
         declarations = byId;
         origin = origins.toString();
+    }
+
+    /** @throws InvalidContractException if this instance would refuse a contract file because of its other sources */
+    void checkFile(Declaration file) {
+        Declaration sameId = declarations.get(file.contract().id());
+        check(file, sameId != null && sameId.isListener() ? sameId : null);
+    }
+
+    private void check(Declaration declaration, @Nullable Declaration sameId) {
+        sources.forEach(source -> source.checkCompatible(declaration));
+        if (sameId != null) {
+            throw new InvalidContractException(
+                    declaration.origin(),
+                    "the id %s is already used in %s"
+                            .formatted(declaration.contract().id(), sameId.origin()));
+        }
     }
 
     @Override

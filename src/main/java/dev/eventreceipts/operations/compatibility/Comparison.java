@@ -40,6 +40,7 @@ final class Comparison {
     private long sampledFrom;
     private boolean complete = true;
     private boolean hasAllRejections = true;
+    private boolean mayRemoveTarget;
 
     /**
      * How many events reach the consumer today: the current contract accepts them, and they meet its {@code when}
@@ -136,9 +137,10 @@ final class Comparison {
         if (othersRejected > 0) {
             sentences.add(String.format(
                     Locale.US,
-                    "%s would reject %,d events that are accepted today, although it filters them or does not subscribe to them.",
+                    "%s would reject %,d events that are accepted today%s.",
                     candidate.id(),
-                    othersRejected));
+                    othersRejected,
+                    current == null ? "" : ", although it filters them or does not subscribe to them"));
         }
         return sentences.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", sentences));
     }
@@ -184,6 +186,15 @@ final class Comparison {
     void markAsSampleOf(long events) {
         sampledFrom = events;
         markIncomplete();
+    }
+
+    /** Notes that it is not a breaking change if the candidate has no {@code deliver-to}. */
+    void allowRemovalOfTarget() {
+        mayRemoveTarget = true;
+    }
+
+    static String adviseAllowRemoval(String consumer) {
+        return "If that is intended, add the parameter allowRemoval=" + consumer + ".";
     }
 
     /** Notes that only the newest rejections are tried. */
@@ -236,10 +247,12 @@ final class Comparison {
         boolean hasAll = complete && hasAllRejections;
         boolean sameVersion = current != null && candidate.resultVersion() <= current.resultVersion();
         Result verdict = hasAll ? Result.COMPATIBLE : Result.NO_DIFFERENCE_IN_SAMPLE;
-        if (rejected + accepted == 0) {
-            verdict = Result.UNTESTED;
-        } else if (newlyRejected.count() > 0 || readDifferently.count() > 0 && sameVersion) {
+        if (removesTargetWithoutPermission()
+                || newlyRejected.count() > 0
+                || readDifferently.count() > 0 && sameVersion) {
             verdict = Result.BREAKING;
+        } else if (rejected + accepted == 0) {
+            verdict = Result.UNTESTED;
         } else if (stillRejected.count() > 0) {
             verdict = Result.STILL_REJECTS;
         }
@@ -263,13 +276,9 @@ final class Comparison {
         if (!hasAllRejections) {
             summary += " Older rejections were not tried.";
         }
-        boolean hadNoTarget = current != null && current.deliverTo() == null;
-        if (candidate.deliverTo() == null && (!hadNoTarget || newlyAccepted.count() > 0)) {
-            summary += " The contract has no deliver-to, so its events are recorded and go nowhere.";
-        }
         return new CompatibilityReport(
                 verdict,
-                summary + changesOfMeaning(),
+                summary + describeConsumer() + changesOfMeaning(),
                 newlyAccepted,
                 stillRejected,
                 newlyRejected,
@@ -278,6 +287,29 @@ final class Comparison {
                 known,
                 accepted,
                 hasAll);
+    }
+
+    private boolean removesTargetWithoutPermission() {
+        return !mayRemoveTarget && current != null && current.deliverTo() != null && candidate.deliverTo() == null;
+    }
+
+    /** Describes the changes to the consumer itself: whether it is new, its target and its order. */
+    private String describeConsumer() {
+        String text = current == null ? " " + candidate.id() + " is a new consumer." : "";
+        boolean hadNoTarget = current != null && current.deliverTo() == null;
+        if (candidate.deliverTo() == null && (!hadNoTarget || newlyAccepted.count() > 0)) {
+            text += " The contract has no deliver-to, so its events are recorded and go nowhere.";
+        }
+        if (removesTargetWithoutPermission()) {
+            text += " " + adviseAllowRemoval(candidate.id());
+        }
+        if (current != null
+                && (current.skipsCopies() || candidate.skipsCopies())
+                && !Objects.equals(current.order(), candidate.order())) {
+            text += " The order changes, so earlier events no longer count for the mode once: a copy of a delivered"
+                    + " event would be delivered again.";
+        }
+        return text;
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.eventreceipts.operations.compatibility;
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.ledger.LedgerRetention;
 import dev.eventreceipts.core.ledger.ReceiptRepository;
@@ -15,6 +16,7 @@ import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
+import dev.eventreceipts.operations.compatibility.CompatibilityReport.Result;
 import dev.eventreceipts.support.query.Conditions;
 import dev.eventreceipts.support.query.Position;
 import dev.eventreceipts.support.query.Search;
@@ -22,6 +24,7 @@ import dev.eventreceipts.support.query.TextFilter;
 import dev.eventreceipts.support.web.Links;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -70,11 +73,64 @@ class CompatibilityCheck {
         this.ledgerRetention = ledgerRetention;
     }
 
-    /** Reports what the candidate would change. */
-    CompatibilityReport check(ConsumerContract candidate, Filter filter) {
-        ConsumerContract current =
-                contracts.freshIfAvailable().find(candidate.id()).orElse(null);
+    /**
+     * Reports what one contract file would change.
+     *
+     * @param removable the consumers that may lose their target
+     */
+    CompatibilityReport checkFile(ConsumerContract candidate, Filter filter, Set<String> removable) {
+        CompatibilityReport report = compare(candidate, contracts.freshIfAvailable(), filter, removable);
+        return candidate.schemas().isEmpty()
+                ? report
+                : report.withSummary(
+                        report.summary()
+                                + " The check used the deployed schemas. To check changed schemas, send the directory as a zip file.");
+    }
+
+    /**
+     * Reports what the contracts of a directory would change if they replaced this instance's contract files.
+     *
+     * @param removable the consumers that may lose their contract or their target
+     */
+    CompatibilityReport checkDirectory(Contracts candidates, Filter filter, Set<String> removable) {
+        Contracts active = contracts.freshIfAvailable();
+        List<String> removed = contracts.findConsumersThatNeedFiles().stream()
+                .filter(id -> candidates.find(id).isEmpty())
+                .toList();
+        List<String> sentences = new ArrayList<>();
+        List<String> unchanged = new ArrayList<>();
+        CompatibilityReport sum = null;
+        for (ConsumerContract candidate : candidates.all()) {
+            if (active.all().contains(candidate)) {
+                unchanged.add(candidate.id());
+            } else {
+                CompatibilityReport report = compare(candidate, active, filter, removable);
+                sentences.add(candidate.id() + ": " + report.summary());
+                sum = sum == null ? report : sum.plus(report);
+            }
+        }
+        sum = Objects.requireNonNullElse(sum, CompatibilityReport.withoutEvents(Result.COMPATIBLE));
+        for (String id : removed) {
+            sentences.add(id + ": The consumer would be removed, because no file has its id.");
+            if (!removable.contains(id)) {
+                sentences.add(Comparison.adviseAllowRemoval(id));
+                sum = sum.plus(CompatibilityReport.withoutEvents(Result.BREAKING));
+            }
+        }
+        if (!unchanged.isEmpty()) {
+            sentences.add("Unchanged: " + String.join(", ", unchanged) + ".");
+        }
+        return sum.withSummary(String.join(" ", sentences));
+    }
+
+    private CompatibilityReport compare(
+            ConsumerContract candidate, Contracts active, Filter filter, Set<String> removable) {
+        ConsumerContract current = active.find(candidate.id()).orElse(null);
         Comparison comparison = new Comparison(candidate, current);
+        if (removable.contains(candidate.id())
+                || contracts.findListener(candidate.id()).isPresent()) {
+            comparison.allowRemovalOfTarget();
+        }
         addRecorded(filter, comparison);
         addRejections(filter.rejections().and(solvableBy(current)), comparison);
         return comparison.report();

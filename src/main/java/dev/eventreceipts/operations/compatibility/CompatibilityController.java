@@ -2,10 +2,12 @@ package dev.eventreceipts.operations.compatibility;
 
 import dev.eventreceipts.core.cloudevent.StrictJson;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.Revision;
 import dev.eventreceipts.core.schema.InvalidContractException;
 import dev.eventreceipts.support.query.Page;
+import dev.eventreceipts.support.web.BodyLimit;
 import dev.eventreceipts.support.web.OperatorTextValidator;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
@@ -15,6 +17,9 @@ import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.StringUtils;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -33,19 +38,35 @@ class CompatibilityController {
     }
 
     /**
-     * Reports what a contract would change for the stored events and rejections, without activating it. The body is the
-     * text of a contract file.
+     * Reports what changed contracts would do to the stored events and rejections, without activating them. The body is
+     * the directory of contracts as a zip file, of at most 4 MB packed, 16 MB unpacked and 2,000 entries. It may also
+     * be one contract file, which is then checked with the deployed schemas.
      *
      * @param failOnBreaking whether a breaking contract is an error (409), so that a pipeline can stop
+     * @param allowRemoval the ids of the consumers whose contract file or {@code deliver-to} may be deleted, separated
+     *     by commas. Unknown ids are ignored, so that the same command still works after the deployment
      */
     @PostMapping("/contracts/check")
-    @RequestBody(required = true, content = @Content(mediaType = "application/yaml", schema = @Schema(type = "string")))
+    @RequestBody(
+            required = true,
+            content = {
+                @Content(mediaType = "application/yaml", schema = @Schema(type = "string")),
+                @Content(mediaType = "application/zip", schema = @Schema(type = "string", format = "binary"))
+            })
     CompatibilityReport checkContract(
             InputStream body, // not @RequestBody, so that any media type is accepted
             CompatibilityCheck.Filter filter,
-            @RequestParam(defaultValue = "false") boolean failOnBreaking)
+            @RequestParam(defaultValue = "false") boolean failOnBreaking,
+            @RequestParam(required = false) @Nullable String allowRemoval)
             throws IOException {
-        CompatibilityReport report = check.check(parse(readContract(body)), filter);
+        byte[] bytes = body.readAllBytes();
+        Set<String> removable = StringUtils.commaDelimitedListToSet(allowRemoval);
+        CompatibilityReport report;
+        try {
+            report = isZip(bytes) ? checkArchive(bytes, filter, removable) : checkFile(bytes, filter, removable);
+        } catch (InvalidContractException e) {
+            throw new ProblemException(ProblemType.INVALID_CONTRACT, String.valueOf(e.getMessage()));
+        }
         if (failOnBreaking && report.verdict() == CompatibilityReport.Result.BREAKING) {
             ProblemException problem = new ProblemException(ProblemType.BREAKING_CONTRACT, report.summary());
             problem.getBody().setProperty("report", report);
@@ -64,21 +85,27 @@ class CompatibilityController {
         return new Page<>(revisions, null);
     }
 
-    private ConsumerContract parse(String yaml) {
-        try {
-            ConsumerContract contract = contracts.parse(yaml);
-            OperatorTextValidator.checkAllTexts("The contract", contract);
-            return contract;
-        } catch (InvalidContractException e) {
-            throw new ProblemException(ProblemType.INVALID_CONTRACT, String.valueOf(e.getMessage()));
-        }
+    /** Looks at the body's first bytes instead of its media type, because curl labels every body as a form. */
+    private static boolean isZip(byte[] body) {
+        return body.length >= 2 && body[0] == 'P' && body[1] == 'K';
     }
 
-    private static String readContract(InputStream body) throws IOException {
-        String yaml = StrictJson.decodeUtf8(body.readAllBytes());
+    /** Checks one archive at a time, because its schemas can need more memory than is budgeted for a request. */
+    private synchronized CompatibilityReport checkArchive(
+            byte[] zip, CompatibilityCheck.Filter filter, Set<String> removable) {
+        Contracts candidates = contracts.parseArchive(zip);
+        candidates.all().forEach(candidate -> OperatorTextValidator.checkAllTexts("The contract", candidate));
+        return check.checkDirectory(candidates, filter, removable);
+    }
+
+    private CompatibilityReport checkFile(byte[] file, CompatibilityCheck.Filter filter, Set<String> removable) {
+        ProblemType.REQUEST_TOO_LARGE.throwIf(file.length > BodyLimit.MAX_BYTES, BodyLimit.DETAIL);
+        String yaml = StrictJson.decodeUtf8(file);
         if (yaml == null) {
-            throw new ProblemException(ProblemType.INVALID_CONTRACT, "Send the contract in UTF-8.");
+            throw new ProblemException(ProblemType.INVALID_CONTRACT, "Send a zip file, or one contract in UTF-8.");
         }
-        return yaml;
+        ConsumerContract candidate = contracts.parse(yaml);
+        OperatorTextValidator.checkAllTexts("The contract", candidate);
+        return check.checkFile(candidate, filter, removable);
     }
 }

@@ -15,7 +15,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a candidate contract would change for the stored events and rejections.
+ * What candidate contracts would change for the stored events and rejections. For a directory, the counts are the sums
+ * over the changed consumers.
  *
  * @param summary the counts, as text
  * @param newlyAccepted rejected now, and accepted by the candidate
@@ -39,12 +40,49 @@ public record CompatibilityReport(
         long tried,
         boolean complete) {
 
-    /**
-     * The overall result of a check. {@link #UNTESTED} takes precedence. If several other results apply, the one that
-     * is declared first is reported.
-     */
+    /** A report on a change that needs no events to be judged. Its summary is empty. */
+    static CompatibilityReport withoutEvents(Result verdict) {
+        return new CompatibilityReport(
+                verdict, "", new Events(), new Events(), new Events(), new Events(), 0, 0, 0, true);
+    }
+
+    /** Adds the counts of another consumer's report, and takes the verdict that has precedence. Keeps this summary. */
+    CompatibilityReport plus(CompatibilityReport other) {
+        Result first = verdict.compareTo(other.verdict) < 0 ? verdict : other.verdict;
+        boolean hasAll = complete && other.complete;
+        return new CompatibilityReport(
+                first == Result.COMPATIBLE && !hasAll ? Result.NO_DIFFERENCE_IN_SAMPLE : first,
+                summary,
+                newlyAccepted.plus(other.newlyAccepted),
+                stillRejected.plus(other.stillRejected),
+                newlyRejected.plus(other.newlyRejected),
+                readDifferently.plus(other.readDifferently),
+                stillAccepted + other.stillAccepted,
+                known + other.known,
+                tried + other.tried,
+                hasAll);
+    }
+
+    CompatibilityReport withSummary(String text) {
+        return new CompatibilityReport(
+                verdict,
+                text,
+                newlyAccepted,
+                stillRejected,
+                newlyRejected,
+                readDifferently,
+                stillAccepted,
+                known,
+                tried,
+                complete);
+    }
+
+    /** The overall result of a check. If several results apply, the one that is declared first is reported. */
     public enum Result {
-        /** Accepted events would be rejected, or read differently without a higher {@code result-version}. */
+        /**
+         * Accepted events would be rejected, or read differently without a higher {@code result-version}; or a consumer
+         * or its target would be removed without {@code allowRemoval}.
+         */
         @JsonProperty("breaking")
         BREAKING,
         /** Accepted events stay as they are, but some rejected ones stay rejected. */
@@ -107,6 +145,16 @@ public record CompatibilityReport(
             if (samples.size() < MAX_SAMPLES) {
                 samples.add(sample.abbreviated());
             }
+        }
+
+        private Events plus(Events other) {
+            Events sum = new Events();
+            for (Events part : List.of(this, other)) {
+                sum.count += part.count;
+                part.reasons.forEach((reason, events) -> sum.reasons.merge(reason, events, Long::sum));
+                part.samples.stream().limit(MAX_SAMPLES - sum.samples.size()).forEach(sum.samples::add);
+            }
+            return sum;
         }
 
         public long count() {

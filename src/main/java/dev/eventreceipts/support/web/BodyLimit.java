@@ -12,21 +12,27 @@ import java.io.IOException;
 import org.springframework.util.StringUtils;
 
 /**
- * Answers 413 if the body of an operator's request is larger than 256 KB. It runs before Spring Security, which reads
- * forms. A form of unknown length is read by the web server itself, up to the server's own limit.
+ * Answers 413 if the body of an operator's request is larger than 256 KB, or 4 MB for the check of contracts, which
+ * takes an archive. It runs before Spring Security, which reads forms. A form of unknown length is read by the web
+ * server itself, up to the server's own limit.
  *
  * <p>A multipart body gets 415. No endpoint accepts one, but Spring MVC would ask the web server to parse it.
  */
 public final class BodyLimit extends HttpFilter {
 
-    static final String DETAIL = "The request body must not exceed 256 KB. Send a smaller contract or sample.";
+    public static final String DETAIL = "The request body must not exceed 256 KB, or 4 MB for a zip file of contracts."
+            + " Send a smaller contract or sample.";
 
-    private static final int MAX_BYTES = 256 * 1024;
+    public static final int MAX_BYTES = 256 * 1024;
+
+    private static final int MAX_ARCHIVE_BYTES = 4 << 20;
 
     @Override
     protected void doFilter(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws IOException, ServletException {
-        if (request.getContentLengthLong() > MAX_BYTES) {
+        boolean takesArchive = request.getRequestURI().equals(request.getContextPath() + "/contracts/check");
+        int maxBytes = takesArchive ? MAX_ARCHIVE_BYTES : MAX_BYTES;
+        if (request.getContentLengthLong() > maxBytes) {
             response.sendError(HttpServletResponse.SC_REQUEST_ENTITY_TOO_LARGE);
             return;
         }
@@ -37,7 +43,7 @@ public final class BodyLimit extends HttpFilter {
         var limited = new HttpServletRequestWrapper(request) {
             @Override
             public ServletInputStream getInputStream() throws IOException {
-                return new LimitedStream(super.getInputStream());
+                return new LimitedStream(super.getInputStream(), maxBytes);
             }
         };
         chain.doFilter(limited, response);
@@ -47,10 +53,12 @@ public final class BodyLimit extends HttpFilter {
     private static final class LimitedStream extends ServletInputStream {
 
         private final ServletInputStream body;
+        private final int maxBytes;
         private int count;
 
-        LimitedStream(ServletInputStream body) {
+        LimitedStream(ServletInputStream body, int maxBytes) {
             this.body = body;
+            this.maxBytes = maxBytes;
         }
 
         @Override
@@ -69,7 +77,7 @@ public final class BodyLimit extends HttpFilter {
 
         private void count(int bytes) {
             count += bytes;
-            ProblemType.REQUEST_TOO_LARGE.throwIf(count > MAX_BYTES, DETAIL);
+            ProblemType.REQUEST_TOO_LARGE.throwIf(count > maxBytes, DETAIL);
         }
 
         @Override

@@ -143,6 +143,32 @@ class ComparisonTests {
         assertThat(comparison.report().verdict()).isEqualTo(Result.UNTESTED);
     }
 
+    @Test
+    void newConsumerIsNotSaidToFilterWhatItRejects() {
+        Comparison comparison = new Comparison(contract(), null);
+        comparison.addAccepted(event("evt-1", 1, "{}"), null, "/events");
+
+        assertThat(comparison.report().summary())
+                .contains("is a new consumer.", "would reject 1 events that are accepted today.");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            status, mode: strict | status, mode: once   | true
+            status, mode: once   | status, mode: strict | true
+            status, mode: once   | subject, mode: once  | true
+            status, mode: once   | status, mode: once   | false
+            status, mode: strict | status, mode: latest | false
+            """)
+    void changeOfTheOrderOnceIsReported(String before, String after, boolean isReported) {
+        String order = "deliver-to: billing\norder: { key: %s }\ntypes:";
+        Comparison comparison =
+                new Comparison(contract("types:", order.formatted(after)), contract("types:", order.formatted(before)));
+
+        assertThat(comparison.report().summary().contains("earlier events no longer count"))
+                .isEqualTo(isReported);
+    }
+
     private static ConsumerContract contract() {
         return read(ORDERS);
     }

@@ -1,0 +1,354 @@
+package dev.eventreceipts.operations.compatibility;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.spi.ToolProvider;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A pipeline sends its directory of contracts as a zip file. Only the consumer {@code refunds} has no events. */
+@Tag("slow")
+class DirectoryCheckIntegrationTests {
+
+    private static final String ORDERS = """
+            id: orders
+            types: [order]
+            accepts: [{ version: 1, schema: schemas/order.json }]
+            deliver-to: billing
+            """;
+    private static final String AUDIT = "{ id: audit, types: [order] }";
+    private static final String REFUNDS = "{ id: refunds, types: [refund], deliver-to: billing }";
+    private static final String SCHEMA = "{\"required\": [\"status\"]}";
+    private static final Map<String, String> DEPLOYED =
+            Map.of("orders.yaml", ORDERS, "audit.yml", AUDIT, "refunds.yaml", REFUNDS, "schemas/order.json", SCHEMA);
+
+    private static final ContractDirectory directory = new ContractDirectory();
+    private static RunningReceiver receiver;
+    private static ReceiverClient client;
+
+    private final Map<String, String> files = new TreeMap<>(DEPLOYED);
+
+    @BeforeAll
+    static void deployAndDeliver() throws IOException {
+        Files.createDirectory(Path.of(directory.path(), "schemas"));
+        for (Map.Entry<String, String> file : DEPLOYED.entrySet()) {
+            Files.writeString(Path.of(directory.path(), file.getKey()), file.getValue());
+        }
+        receiver = RunningReceiver.start(
+                PostgresServer.newDatabase(),
+                "--event-receipts.contracts=" + directory.path(),
+                "--event-receipts.targets.billing.url=http://localhost:1/",
+                "--event-receipts.targets.billing.idempotent=true");
+        client = receiver.client();
+        Map<String, String> headers = EventBuilder.order().type("order").headers();
+        assertThat(client.post("/events", headers, "{\"status\":\"paid\"}").status())
+                .isEqualTo(201);
+    }
+
+    @AfterAll
+    static void stop() {
+        receiver.close();
+    }
+
+    @Test
+    void unchangedDirectoryFromTheJarToolIsCompatible(@TempDir Path temporary) throws IOException {
+        Path archive = temporary.resolve("contracts.zip");
+        ToolProvider.findFirst("jar")
+                .orElseThrow()
+                .run(System.out, System.err, "-cMf", archive.toString(), "-C", directory.path(), ".");
+
+        Response report = check("", Files.readAllBytes(archive));
+
+        assertThat(report.at("/verdict")).isEqualTo("compatible");
+        assertThat(report.at("/summary")).isEqualTo("Unchanged: audit, orders, refunds.");
+    }
+
+    @Test
+    void archiveIsReadLikeADirectory() {
+        files.put("./orders.yaml", "\uFEFF# A comment is no change.\n" + files.remove("orders.yaml"));
+        for (String ignored : new String[] {".old.yaml", ".git/a.yaml", "notes.txt", "schemas/api.yaml", "empty/"}) {
+            files.put(ignored, "not: [a contract");
+        }
+
+        assertThat(check("").at("/summary")).isEqualTo("Unchanged: audit, orders, refunds.");
+    }
+
+    @Test
+    void tightenedSchemaIsBreaking() {
+        files.put("schemas/order.json", "{\"required\": [\"total\"]}");
+
+        Response problem = check("?failOnBreaking=true");
+
+        assertThat(problem.line()).isEqualTo("409  breaking-contract");
+        assertThat(problem.at("/report/newlyRejected/reasons/data-violates-schema"))
+                .isEqualTo("1");
+        assertThat(problem.at("/detail")).startsWith("orders: ").endsWith("Unchanged: audit, refunds.");
+    }
+
+    @Test
+    void newSchemaIsCheckedAndNoDeployedFileIsUsed() {
+        files.put("new.json", files.remove("schemas/order.json"));
+        assertThat(check("").line()).isEqualTo("400  invalid-contract");
+
+        files.put("orders.yaml", ORDERS.replace("schemas/order.json", "new.json"));
+        assertThat(check("").at("/verdict")).isEqualTo("compatible");
+        assertThat(check("").at("/tried")).isEqualTo("1");
+    }
+
+    @Test
+    void reportHasTheSumsAndTheWorstVerdict() {
+        files.put("refunds.yaml", REFUNDS.replace("[refund]", "[refund, credit]"));
+        assertThat(check("").at("/verdict")).isEqualTo("untested");
+
+        files.put("schemas/order.json", "{}");
+        assertThat(check("").at("/verdict")).isEqualTo("compatible");
+
+        files.put("audit.yml", AUDIT.replace(" }", ", versions: ['2'] }"));
+        Response report = check("");
+        assertThat(report.at("/verdict")).isEqualTo("breaking");
+        assertThat(report.at("/tried")).isEqualTo("2");
+        assertThat(report.at("/stillAccepted")).isEqualTo("1");
+        assertThat(report.at("/newlyRejected/count")).isEqualTo("1");
+        assertThat(report.at("/summary")).contains("audit: Of", "orders: Of", "refunds: Of");
+    }
+
+    @Test
+    void deletedContractIsBreakingWithoutEventsUnlessAllowed() {
+        files.remove("refunds.yaml");
+
+        assertThat(check("").at("/verdict")).isEqualTo("breaking");
+        assertThat(check("").at("/summary")).contains("allowRemoval=refunds");
+        assertThat(check("?allowRemoval=unknown").at("/verdict")).isEqualTo("breaking");
+        assertThat(check("?allowRemoval=unknown,refunds").at("/verdict")).isEqualTo("compatible");
+    }
+
+    @Test
+    void changedIdIsBreakingUnlessAllowed() {
+        files.put("audit.yml", AUDIT.replace("audit", "archive"));
+
+        assertThat(check("").at("/verdict")).isEqualTo("breaking");
+        assertThat(check("").at("/summary")).contains("archive is a new consumer.", "audit: ");
+        assertThat(check("?allowRemoval=audit").at("/verdict")).isEqualTo("compatible");
+    }
+
+    @Test
+    void deletedTargetIsBreakingWithoutEventsUnlessAllowed() {
+        String withoutTarget = REFUNDS.replace(", deliver-to: billing", "");
+        files.put("refunds.yaml", withoutTarget);
+
+        for (byte[] body : new byte[][] {zip(files), withoutTarget.getBytes(UTF_8)}) {
+            assertThat(check("", body).at("/verdict")).isEqualTo("breaking");
+            assertThat(check("?allowRemoval=refunds", body).at("/verdict")).isEqualTo("untested");
+        }
+    }
+
+    @Test
+    void sampleIsNeverRemoved() {
+        try (var sample = RunningReceiver.start(PostgresServer.newDatabase())) {
+            Response report = sample.client().post("/contracts/check", Map.of(), zip(Map.of("audit.yaml", AUDIT)));
+
+            assertThat(report.at("/verdict")).isEqualTo("untested");
+        }
+    }
+
+    @Test
+    void listenersAndForwardingNeedNoFileAndAListenersIdIsTaken() {
+        try (var other = RunningReceiver.start(
+                PostgresServer.newDatabase(),
+                application -> application.registerBean(AuditListener.class, AuditListener::new),
+                "--event-receipts.producers.line.secrets=a-secret-of-the-provider",
+                "--event-receipts.producers.line.forward-to=http://localhost:1/")) {
+            ContractRegistry contracts = other.bean(ContractRegistry.class);
+
+            assertThat(contracts.fresh().all()).hasSize(2);
+            assertThat(contracts.findConsumersThatNeedFiles()).isEmpty();
+            assertThatThrownBy(() -> contracts.parseArchive(zip(Map.of("audit.yaml", AUDIT))))
+                    .hasMessageContaining("forward-to keeps each batch whole");
+            assertThatThrownBy(() -> contracts.parseArchive(zip(Map.of("a.yaml", "{ id: audit, types: [batch] }"))))
+                    .hasMessageContaining("the id audit is already used in");
+        }
+    }
+
+    public static class AuditListener {
+
+        public record Batch(String destination) {}
+
+        @WebhookListener(id = "audit", from = "line", type = "batch")
+        public void audit(Batch batch) {}
+    }
+
+    @Test
+    void singleFileSaysThatTheDeployedSchemasWereUsed() {
+        assertThat(check("", ORDERS.getBytes(UTF_8)).at("/summary")).contains("deployed schemas");
+        assertThat(check("", AUDIT.getBytes(UTF_8)).at("/summary")).doesNotContain("deployed schemas", "new consumer");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{ id: audit, types: [order] }",
+                "{ id: other, types: [order], deliver-to: unknown }",
+                "{ id: other, types: [order], from: [unknown] }",
+                ""
+            })
+    void invalidContractIsReportedWithItsFile(String contract) {
+        files.put("other.yaml", contract);
+
+        assertThat(check("").line()).isEqualTo("400  invalid-contract");
+        assertThat(check("").at("/detail")).startsWith("other.yaml, line 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"/a.json", "C:/a.json", "../a.json", "a/../b.txt", "a\\b.json", "a\0.json", "./orders.yaml"})
+    void unsafeOrRepeatedNameIsRefused(String name) {
+        files.put(name, "{}");
+
+        assertThat(check("").line()).isEqualTo("400  invalid-contract");
+        assertThat(check("").at("/detail")).contains("archive");
+    }
+
+    @Test
+    void enclosingDirectoryIsRefusedWithTheFix() {
+        assertThat(check("", zip(Map.of("contracts/audit.yaml", AUDIT))).at("/detail"))
+                .contains("jar -cM -C contracts .");
+    }
+
+    @Test
+    void symbolicLinkIsRefused() {
+        byte[] archive = zip(files);
+        int lastHeader = new String(archive, ISO_8859_1).lastIndexOf("PK\1\2");
+        archive[lastHeader + 41] = (byte) 0xA1;
+
+        assertThat(check("", archive).at("/detail")).contains("schemas/order.json", "symbolic link");
+    }
+
+    @Test
+    void truncatedArchiveIsRefused() {
+        byte[] archive = zip(files);
+
+        for (int length = 0; length < archive.length; length += 3) {
+            assertThat(check("", Arrays.copyOf(archive, length)).status())
+                    .as("%d bytes", length)
+                    .isEqualTo(400);
+        }
+    }
+
+    @Test
+    void damagedArchiveIsRefusedOrUnchanged() {
+        for (int position = 0; position < zip(files).length; position += 3) {
+            byte[] archive = zip(files);
+            archive[position] ^= (byte) 0xFF;
+
+            assertThat(check("?failOnBreaking=true", archive).status())
+                    .as("byte %d", position)
+                    .isIn(200, 400);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"schema: a.json", "avro: a.avsc"})
+    void hostileSchemaIsRefused(String reference) {
+        files.put("audit.yml", AUDIT.replace(" }", ", accepts: [{ version: 1, " + reference + " }] }"));
+
+        for (int depth : new int[] {0, 450, 100_000}) {
+            String schema = "{\"type\":\"array\",\"items\":".repeat(depth) + "{\"type\":7}" + "}".repeat(depth);
+            files.put(reference.replaceFirst(".* ", ""), schema);
+            assertThat(check("").status()).as("depth %d", depth).isEqualTo(400);
+        }
+    }
+
+    @Test
+    void unpackedSizeAndEntriesAreLimited() {
+        files.put(".ignored", "0".repeat(15 << 20));
+        assertThat(check("").status()).isEqualTo(200);
+        files.put("ignored/", "0".repeat(1 << 20));
+        assertThat(check("").status()).isEqualTo(413);
+
+        files.keySet().retainAll(DEPLOYED.keySet());
+        while (files.size() < 2_000) {
+            files.put(files.size() + ".txt", "");
+        }
+        assertThat(check("").status()).isEqualTo(200);
+        files.put("last.txt", "");
+        assertThat(check("").status()).isEqualTo(413);
+    }
+
+    @Test
+    void onlyAnArchiveMayExceedTheUsualBodyLimit() {
+        files.put("noise.txt", noise(3 << 20));
+        assertThat(check("").status()).isEqualTo(200);
+        assertThat(checkChunked(zip(files)).status()).isEqualTo(200);
+
+        files.put("noise.txt", noise(4 << 20));
+        assertThat(checkChunked(zip(files)).status()).isEqualTo(413);
+        assertThat(checkChunked((AUDIT + "\n".repeat(256 << 10)).getBytes(UTF_8))
+                        .status())
+                .isEqualTo(413);
+    }
+
+    private static String noise(int size) {
+        byte[] bytes = new byte[size];
+        new Random(1).nextBytes(bytes);
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+
+    private Response check(String query) {
+        return check(query, zip(files));
+    }
+
+    /** Labels the body as a form, as {@code curl --data-binary} does. */
+    private static Response check(String query, byte[] body) {
+        return client.post(
+                "/contracts/check" + query, Map.of("Content-Type", "application/x-www-form-urlencoded"), body);
+    }
+
+    private static Response checkChunked(byte[] body) {
+        return client.send(client.request("/contracts/check")
+                .POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)))
+                .build());
+    }
+
+    private static byte[] zip(Map<String, String> files) {
+        var bytes = new ByteArrayOutputStream();
+        try (var zip = new ZipOutputStream(bytes)) {
+            for (Map.Entry<String, String> file : files.entrySet()) {
+                zip.putNextEntry(new ZipEntry(file.getKey()));
+                zip.write(file.getValue().getBytes(UTF_8));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+}
