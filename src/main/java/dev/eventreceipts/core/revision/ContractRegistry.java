@@ -4,9 +4,11 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.schema.InvalidContractException;
+import dev.eventreceipts.core.schema.MemoryBudget;
 import dev.eventreceipts.core.schema.SchemaFiles;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -231,11 +233,21 @@ public class ContractRegistry {
      * method uses none of the deployed schemas.
      *
      * @throws InvalidContractException if the archive or one of its contracts is invalid
-     * @throws ProblemException with 413 if the archive unpacks to too many bytes or entries
+     * @throws ProblemException with 413 if the archive unpacks to too many bytes or entries, or if its schemas need
+     *     more than half of the heap
      */
     public Contracts parseArchive(byte[] zip) {
-        DirectoryContent content = DirectoryArchive.read(zip);
-        List<Declaration> declarations = content.declarations(yaml -> parse(yaml, content.schemas()));
+        var memory = new MemoryBudget(Runtime.getRuntime().maxMemory() / 2);
+        DirectoryContent content = DirectoryArchive.read(zip, memory);
+        List<Declaration> declarations;
+        try {
+            declarations = content.declarations(yaml -> parse(yaml, content.schemas()));
+        } finally { // A search for an $id skips the files that fail, so neither its result nor its error would be
+            // reliable.
+            ProblemType.REQUEST_TOO_LARGE.throwIf(
+                    memory.isExceeded(),
+                    "The archive's schemas need more than half of this instance's heap. Remove unused schemas, or give the instance more memory.");
+        }
         declarations.forEach(localContracts::checkFile);
         return Declaration.toContracts(declarations);
     }

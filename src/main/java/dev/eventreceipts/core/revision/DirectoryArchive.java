@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.revision;
 
 import dev.eventreceipts.core.schema.InvalidContractException;
+import dev.eventreceipts.core.schema.MemoryBudget;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.io.ByteArrayInputStream;
@@ -53,10 +54,10 @@ final class DirectoryArchive {
      * @throws InvalidContractException if the archive is damaged, has an unsafe entry, or has no contract
      * @throws ProblemException with 413 if it unpacks to too many bytes or entries
      */
-    static DirectoryContent read(byte[] zip) {
+    static DirectoryContent read(byte[] zip, MemoryBudget memory) {
         DirectoryContent content;
         try {
-            content = new DirectoryContent(Path.of(""), unpack(zip));
+            content = new DirectoryContent(Path.of(""), unpack(zip), memory);
         } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
             throw damaged();
         }

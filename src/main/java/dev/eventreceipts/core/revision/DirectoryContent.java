@@ -4,6 +4,7 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.schema.InvalidContractException;
+import dev.eventreceipts.core.schema.MemoryBudget;
 import dev.eventreceipts.core.schema.SchemaFile;
 import dev.eventreceipts.core.schema.SchemaFiles;
 import java.nio.file.Path;
@@ -25,6 +26,10 @@ final class DirectoryContent {
 
     /** @param texts by file, in the order of their names; empty if a file cannot be read */
     DirectoryContent(Path directory, Map<Path, Optional<String>> texts) {
+        this(directory, texts, MemoryBudget.unlimited());
+    }
+
+    DirectoryContent(Path directory, Map<Path, Optional<String>> texts, MemoryBudget memory) {
         this.directory = directory;
         this.texts = texts;
         Map<String, String> schemaTexts = new TreeMap<>();
@@ -33,7 +38,7 @@ final class DirectoryContent {
                 schemaTexts.put(directory.relativize(file).toString(), text.get());
             }
         });
-        this.schemas = SchemaFiles.of(schemaTexts);
+        this.schemas = SchemaFiles.of(schemaTexts, memory);
     }
 
     /** YAML files in subdirectories are schemas. */

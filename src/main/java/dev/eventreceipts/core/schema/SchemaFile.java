@@ -64,8 +64,12 @@ public final class SchemaFile {
         }
     }
 
+    /** An estimate of the memory that an entry of the index needs, without its strings. */
+    private static final int ENTRY_BYTES = 100;
+
     private final String path;
     private final String text;
+    private final MemoryBudget memory;
 
     private final IdentityHashMap<JsonNode, Part> objects = new IdentityHashMap<>();
     private final MultiValueMap<String, Part> ids = new LinkedMultiValueMap<>();
@@ -80,6 +84,11 @@ public final class SchemaFile {
     private @Nullable InvalidContractException failure;
 
     SchemaFile(String path, String text) {
+        this(path, text, MemoryBudget.unlimited());
+    }
+
+    SchemaFile(String path, String text, MemoryBudget memory) {
+        this.memory = memory;
         this.path = path;
         this.text = text;
     }
@@ -100,7 +109,7 @@ public final class SchemaFile {
     synchronized boolean tryParse() {
         if (root == null && failure == null) {
             try {
-                JsonNode parsed = SchemaParser.parse(path, text);
+                JsonNode parsed = SchemaParser.parse(path, text, memory);
                 String base = "contracts:/" + path.replace(" ", "%20");
                 index(parsed, new Part(this, "", "", base, dialectOfApi(parsed)), false, false);
                 root = parsed;
@@ -146,6 +155,7 @@ public final class SchemaFile {
         } else if (node.isObject()) {
             boolean isApiRoot = place.pointer().isEmpty() && !place.dialect().isEmpty();
             Part part = hasNames || isData || isApiRoot ? place : register(node, place);
+            memory.spend(ENTRY_BYTES + part.pointer().length());
             objects.put(node, part);
             node.forEachEntry((name, value) -> index(
                     value,
@@ -171,11 +181,13 @@ public final class SchemaFile {
                 ? new Part(this, place.pointer(), place.resource(), place.base(), dialect)
                 : new Part(this, place.pointer(), place.pointer(), id.resolveAgainst(place.base()), dialect);
         if (!id.address().isEmpty()) {
+            memory.spend(2L * ENTRY_BYTES + part.base().length());
             Set.copyOf(List.of(part.base(), id.address())).forEach(name -> ids.add(name, part));
         }
         String dynamicAnchor = stringAt(schema, "$dynamicAnchor", "");
         for (String name : Set.copyOf(List.of(id.fragment(), stringAt(schema, "$anchor", ""), dynamicAnchor))) {
             if (!name.isEmpty()) {
+                memory.spend(ENTRY_BYTES + part.resource().length());
                 anchors.add(part.resource() + "#" + name, part);
             }
         }

@@ -23,19 +23,25 @@ public interface SchemaFiles {
 
     /** @param texts the text of each file, by its path */
     static SchemaFiles of(Map<String, String> texts) {
-        return combine(Map.of(), texts);
+        return of(texts, MemoryBudget.unlimited());
+    }
+
+    /** @param memory what all of these files together may use when they are parsed */
+    static SchemaFiles of(Map<String, String> texts, MemoryBudget memory) {
+        return combine(Map.of(), texts, memory);
     }
 
     /** Returns these files together with others, which replace those that have the same path. */
     default SchemaFiles with(Map<String, String> texts) {
-        return combine(byPath(), texts);
+        return combine(byPath(), texts, MemoryBudget.unlimited());
     }
 
-    private static SchemaFiles combine(Map<String, SchemaFile> existing, Map<String, String> texts) {
+    private static SchemaFiles combine(
+            Map<String, SchemaFile> existing, Map<String, String> texts, MemoryBudget memory) {
         Map<String, SchemaFile> files = new TreeMap<>(existing);
         texts.forEach((name, text) -> {
             String path = StringUtils.cleanPath(name);
-            files.put(path, new SchemaFile(path, text));
+            files.put(path, new SchemaFile(path, text, memory));
         });
         return new SchemaFiles() {
             @Override

@@ -14,6 +14,7 @@ import org.snakeyaml.engine.v2.events.AliasEvent;
 import org.snakeyaml.engine.v2.events.CollectionEndEvent;
 import org.snakeyaml.engine.v2.events.CollectionStartEvent;
 import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.NodeEvent;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -24,6 +25,7 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.databind.DeserializationFeature;
@@ -43,24 +45,37 @@ final class SchemaParser {
 
     private static final int MAX_DEPTH = 200;
 
+    // Estimates of the memory that a token of JSON, a value made from YAML, and a node of the YAML library need.
+    private static final int TOKEN_BYTES = 50;
+    private static final int VALUE_BYTES = 100;
+    private static final int YAML_NODE_BYTES = 250;
+
+    private final MemoryBudget memory;
+
     /** How many more values may be created. Without this limit, ten lines of aliases could make a billion. */
     private int budget;
 
-    private SchemaParser(int budget) {
+    private SchemaParser(int budget, MemoryBudget memory) {
+        this.memory = memory;
         this.budget = budget;
     }
 
     /** @throws InvalidContractException if the text is not what the path's extension says */
-    static JsonNode parse(String path, String text) {
-        JsonNode root = path.endsWith(".yaml") || path.endsWith(".yml") ? parseYaml(path, text) : parseJson(path, text);
+    static JsonNode parse(String path, String text, MemoryBudget memory) {
+        JsonNode root = path.endsWith(".yaml") || path.endsWith(".yml")
+                ? parseYaml(path, text, memory)
+                : parseJson(path, text, memory);
         if (root.isMissingNode()) {
             throw SchemaFile.unusable(path, "the file is empty. Write a schema into it");
         }
         return root;
     }
 
-    private static JsonNode parseJson(String path, String text) {
-        try {
+    private static JsonNode parseJson(String path, String text, MemoryBudget memory) {
+        try (JsonParser tokens = READER.createParser(text)) {
+            while (tokens.nextToken() != null) {
+                memory.spend(TOKEN_BYTES);
+            }
             return READER.readTree(text);
         } catch (JacksonException e) {
             TokenStreamLocation at = e.getLocation();
@@ -73,18 +88,20 @@ final class SchemaParser {
         }
     }
 
-    private static JsonNode parseYaml(String path, String text) {
+    private static JsonNode parseYaml(String path, String text, MemoryBudget memory) {
         LoadSettings settings = LoadSettings.builder()
                 .setSchema(new CoreSchema())
                 .setCodePointLimit(SchemaFile.MAX_BYTES)
                 .setMaxAliasesForCollections(Integer.MAX_VALUE)
                 .build();
         try {
-            rejectCircularAliases(new Parse(settings).parseString(text));
-            return new Compose(settings)
+            long nodes = checkEvents(new Parse(settings).parseString(text), memory);
+            JsonNode root = new Compose(settings)
                     .composeString(text)
-                    .map(node -> new SchemaParser(100_000 + text.length()).toJson(node, 0))
+                    .map(node -> new SchemaParser(100_000 + text.length(), memory).toJson(node, 0))
                     .orElse(JSON.missingNode());
+            memory.release(nodes * YAML_NODE_BYTES);
+            return root;
         } catch (MarkedYamlEngineException e) {
             String place = e.getProblemMark()
                     .map(mark -> place(path, mark.getLine() + 1, mark.getColumn() + 1))
@@ -98,10 +115,18 @@ final class SchemaParser {
         }
     }
 
-    /** Runs before the library builds its tree, because it would never finish merging a mapping into itself. */
-    private static void rejectCircularAliases(Iterable<Event> events) {
+    /**
+     * Rejects circular aliases, reserves memory for the nodes, and returns their number. Runs before the library builds
+     * its tree, because it would never finish merging a mapping into itself.
+     */
+    private static long checkEvents(Iterable<Event> events, MemoryBudget memory) {
+        long nodes = 0;
         Deque<Optional<Anchor>> enclosing = new ArrayDeque<>();
         for (Event event : events) {
+            if (event instanceof NodeEvent) {
+                memory.spend(YAML_NODE_BYTES);
+                nodes++;
+            }
             if (event instanceof CollectionStartEvent start) {
                 enclosing.push(start.getAnchor());
             } else if (event instanceof CollectionEndEvent) {
@@ -110,6 +135,7 @@ final class SchemaParser {
                 throw new YamlEngineException("*" + alias.getAlias() + " contains itself, which only a $ref may do");
             }
         }
+        return nodes;
     }
 
     private static String place(String path, int line, int column) {
@@ -117,6 +143,7 @@ final class SchemaParser {
     }
 
     private JsonNode toJson(Node node, int depth) {
+        memory.spend(VALUE_BYTES);
         if (--budget < 0 || depth > MAX_DEPTH) {
             throw new YamlEngineException("aliases repeat too much, or values are nested too deeply");
         }

@@ -289,6 +289,15 @@ class DirectoryCheckIntegrationTests {
     }
 
     @Test
+    void smallSchemaThatWouldFillTheHeapIsRefused() {
+        // The index has a pointer of 4 MB for each of the objects.
+        String parents = ("{\"" + "k".repeat(40_000) + "\":").repeat(100);
+        files.put("schemas/order.json", parents + "[" + "{},".repeat(100_000) + "{}]" + "}".repeat(100));
+
+        assertThat(check("").status()).isEqualTo(413);
+    }
+
+    @Test
     void unpackedSizeAndEntriesAreLimited() {
         files.put(".ignored", "0".repeat(15 << 20));
         assertThat(check("").status()).isEqualTo(200);
