@@ -242,8 +242,8 @@ public class ContractRegistry {
         List<Declaration> declarations;
         try {
             declarations = content.declarations(yaml -> parse(yaml, content.schemas()));
-        } finally { // A search for an $id skips the files that fail, so neither its result nor its error would be
-            // reliable.
+        } finally {
+            // A search for an $id skips the files that fail, so neither its result nor its error would be reliable.
             ProblemType.REQUEST_TOO_LARGE.throwIf(
                     memory.isExceeded(),
                     "The archive's schemas need more than half of this instance's heap. Remove unused schemas, or give the instance more memory.");

@@ -76,6 +76,7 @@ final class SchemaCompiler {
         }
         return compiled.computeIfAbsent(new Target(part, draft), target -> {
             try {
+                part.file().reserveForCompiling(part.node(), false);
                 SchemaSyntax.check(part, draft);
                 return registry.create(
                         new SchemaContext(dialect(draft), registry), locationOf(part), part.node(), null);

@@ -67,6 +67,9 @@ public final class SchemaFile {
     /** An estimate of the memory that an entry of the index needs, without its strings. */
     private static final int ENTRY_BYTES = 100;
 
+    /** An estimate of the memory that an object of a schema needs each time that it is compiled. */
+    private static final int COMPILED_BYTES = 600;
+
     private final String path;
     private final String text;
     private final MemoryBudget memory;
@@ -222,6 +225,20 @@ public final class SchemaFile {
 
     List<Part> dynamicAnchors() {
         return List.copyOf(dynamicAnchors.values());
+    }
+
+    /** Reserves the memory for compiling a value of this file. A definition is compiled only if it is referred to. */
+    void reserveForCompiling(JsonNode node, boolean hasNames) {
+        if (node.isArray()) {
+            node.forEach(item -> reserveForCompiling(item, false));
+        } else if (node.isObject()) {
+            memory.spend(COMPILED_BYTES);
+            node.forEachEntry((name, value) -> {
+                if (hasNames || !SchemaRecognizer.isDefinitions(name)) {
+                    reserveForCompiling(value, !hasNames && SCHEMAS_BY_NAME.contains(name));
+                }
+            });
+        }
     }
 
     /** The place of an object of this file. */

@@ -4,6 +4,8 @@ import dev.eventreceipts.core.cloudevent.StrictJson;
 import java.math.BigDecimal;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -50,13 +52,10 @@ final class SchemaParser {
     private static final int VALUE_BYTES = 100;
     private static final int YAML_NODE_BYTES = 250;
 
-    private final MemoryBudget memory;
-
     /** How many more values may be created. Without this limit, ten lines of aliases could make a billion. */
     private int budget;
 
-    private SchemaParser(int budget, MemoryBudget memory) {
-        this.memory = memory;
+    private SchemaParser(int budget) {
         this.budget = budget;
     }
 
@@ -98,7 +97,7 @@ final class SchemaParser {
             long nodes = checkEvents(new Parse(settings).parseString(text), memory);
             JsonNode root = new Compose(settings)
                     .composeString(text)
-                    .map(node -> new SchemaParser(100_000 + text.length(), memory).toJson(node, 0))
+                    .map(node -> new SchemaParser(100_000 + text.length()).toJson(node, 0))
                     .orElse(JSON.missingNode());
             memory.release(nodes * YAML_NODE_BYTES);
             return root;
@@ -121,16 +120,23 @@ final class SchemaParser {
      */
     private static long checkEvents(Iterable<Event> events, MemoryBudget memory) {
         long nodes = 0;
+        long values = 0; // Counts each alias as a copy, because the library makes one for the key <<.
+        Map<Anchor, Long> sizes = new HashMap<>();
+        Deque<Long> starts = new ArrayDeque<>();
         Deque<Optional<Anchor>> enclosing = new ArrayDeque<>();
         for (Event event : events) {
             if (event instanceof NodeEvent) {
-                memory.spend(YAML_NODE_BYTES);
+                long size = event instanceof AliasEvent alias ? sizes.getOrDefault(alias.getAlias(), 1L) : 1;
+                memory.spend(YAML_NODE_BYTES + size * VALUE_BYTES);
+                values += size;
                 nodes++;
             }
             if (event instanceof CollectionStartEvent start) {
                 enclosing.push(start.getAnchor());
+                starts.push(values - 1);
             } else if (event instanceof CollectionEndEvent) {
-                enclosing.pop();
+                long size = values - starts.pop();
+                enclosing.pop().ifPresent(anchor -> sizes.put(anchor, size));
             } else if (event instanceof AliasEvent alias && enclosing.contains(alias.getAnchor())) {
                 throw new YamlEngineException("*" + alias.getAlias() + " contains itself, which only a $ref may do");
             }
@@ -143,7 +149,6 @@ final class SchemaParser {
     }
 
     private JsonNode toJson(Node node, int depth) {
-        memory.spend(VALUE_BYTES);
         if (--budget < 0 || depth > MAX_DEPTH) {
             throw new YamlEngineException("aliases repeat too much, or values are nested too deeply");
         }

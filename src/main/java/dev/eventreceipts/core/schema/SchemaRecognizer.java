@@ -84,7 +84,7 @@ final class SchemaRecognizer {
         return KEYWORD.matcher(name).matches();
     }
 
-    private static boolean isDefinitions(String name) {
+    static boolean isDefinitions(String name) {
         return name.equals("$defs") || name.equals("definitions");
     }
 
