@@ -9,6 +9,7 @@ import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.revision.Declaration;
 import dev.eventreceipts.operations.incident.RejectionGroupService.Group;
 import dev.eventreceipts.operations.search.RejectionFilter;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,9 @@ record Diagnosis(
      * Whether other settings would make the stored events acceptable. An event that was too large is not stored whole.
      */
     public boolean needsConfiguration() {
-        return group.fixedBy().isConfiguration() && !group.reasonType().isTooLarge();
+        boolean isProvidersConflict = steps != null && steps.isProvider && steps.analysis.isConflict();
+        return isProvidersConflict
+                || (group.fixedBy().isConfiguration() && !group.reasonType().isTooLarge());
     }
 
     public boolean needsOtherContract() {
@@ -62,27 +65,72 @@ record Diagnosis(
             @Nullable String value,
             @Nullable String messageForProducer,
             boolean isProvider,
-            boolean isSample) {}
+            boolean isSample) {
+
+        /** The reason of the newest event's last replay; null if there was none, or if it is the incident's reason. */
+        public @Nullable String newReason() {
+            return newest.reason().equals(newest.lastTryReason()) ? null : newest.lastTryReason();
+        }
+    }
 
     /**
      * What is wrong with the newest event, and who can change that.
      *
+     * @param byProducer whether the producer could correct the event
+     * @param isUntriedVersion whether the consumer has never accepted this version, so that the contract is more likely
+     *     wrong than the event
      * @param byCondition whether a condition in {@code when} lacks its value
      * @param comparison null unless a contract has rejected JSON data
+     * @param conflicts empty unless the consumer has recorded other content under the event's id
      * @param newVersion null unless a contract has rejected the event
      * @param fix null if no change of a consumer would help
      */
     record Analysis(
             Violation why,
             boolean byProducer,
+            boolean isUntriedVersion,
             boolean byCondition,
             PayloadComparison.@Nullable Result comparison,
+            List<PayloadComparison.Conflict> conflicts,
             @Nullable NewVersionAdvice newVersion,
             @Nullable Fix fix) {
 
         /** The analysis of an event whose data no contract has read. */
         static Analysis withoutVerdict(Violation why, Group group, @Nullable Fix fix) {
-            return new Analysis(why, group.fixedBy().isProducer(), /* byCondition= */ false, null, null, fix);
+            return new Analysis(
+                    why,
+                    group.fixedBy().isProducer(),
+                    /* isUntriedVersion= */ false,
+                    /* byCondition= */ false,
+                    null,
+                    List.of(),
+                    null,
+                    fix);
+        }
+
+        static Analysis ofConflict(Violation why, boolean byProducer, List<PayloadComparison.Conflict> conflicts) {
+            return new Analysis(
+                    why,
+                    byProducer,
+                    /* isUntriedVersion= */ false,
+                    /* byCondition= */ false,
+                    null,
+                    conflicts,
+                    null,
+                    null);
+        }
+
+        public boolean isConflict() {
+            return why.reason().isConflict();
+        }
+
+        /** Whether the page advises contacting the producer before it advises changing the consumer. */
+        public boolean asksProducerFirst() {
+            return byProducer && !asksProducerLast();
+        }
+
+        public boolean asksProducerLast() {
+            return byProducer && isUntriedVersion && fix != null;
         }
 
         /** The JSON Schema that the event violates; null for other reasons. */
@@ -100,7 +148,7 @@ record Diagnosis(
         }
 
         public boolean needsReplayAfterFix() {
-            return fix != null && !byProducer;
+            return fix != null && !asksProducerFirst();
         }
 
         public boolean mayLackValueOfCondition() {

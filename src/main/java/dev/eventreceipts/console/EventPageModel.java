@@ -3,6 +3,7 @@ package dev.eventreceipts.console;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.RecordPosition;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.schema.JsonValues;
@@ -37,7 +38,7 @@ record EventPageModel(
         Content content,
         List<EventRow> outcomes,
         List<ShownMessage> messages,
-        List<OpenRejection> openRejections,
+        List<RejectedContent> rejectedContents,
         List<EventHistoryPage.Step> timeline,
         Instant seenAt) {
 
@@ -213,29 +214,84 @@ record EventPageModel(
     /**
      * One of the event's open rejections.
      *
-     * @param isOpened whether the page shows the input of this rejection
+     * @param why the identity conflict in which a replay would end, or else the rejection's own reason
      * @param isLaterDelivery whether the input came when the event was already recorded
      * @param value the value at fault, such as "time was 2026-12-24 18:36"; null if there is none
      * @param isProvidersConflict whether a provider has used the id of a recorded event for other content
      */
     record OpenRejection(
             Rejection rejection,
-            boolean isOpened,
+            Violation why,
             boolean isLaterDelivery,
             @Nullable String value,
             boolean isProvidersConflict,
             boolean mayReplay) {
 
+        /** The text of a button that concerns only this rejection, such as "Dismiss for billing". */
+        public String label(String action) {
+            return rejection.consumer() == null ? action : action + " for " + rejection.consumer();
+        }
+    }
+
+    /**
+     * One content of the event, with the open rejection of each consumer that does not accept it.
+     *
+     * @param isOpened whether the page shows this content
+     * @param conflicts how it differs from what these consumers have recorded under the same id
+     */
+    record RejectedContent(
+            List<OpenRejection> rejections, boolean isOpened, List<PayloadComparison.Conflict> conflicts) {
+
+        public UUID id() {
+            return rejections.get(0).rejection.id();
+        }
+
         public String heading() {
-            if (rejection.isUnhandled()) {
+            if (rejections.get(0).rejection.isUnhandled()) {
                 return "It is stored in case a consumer subscribes later";
             }
-            if (!isLaterDelivery) {
-                return "Why %s rejected it".formatted(Objects.requireNonNullElse(rejection.consumer(), "the receiver"));
+            String names = consumers().isEmpty() ? "the receiver" : consumers();
+            if (isOpened && isLaterDelivery()) {
+                return "This later delivery with the same id was rejected by " + names;
             }
-            return isOpened
-                    ? "This later delivery with the same id was rejected"
-                    : "Another delivery with the same id was rejected";
+            return !isOpened && isBesideRecordedEvent()
+                    ? "Another delivery with the same id was rejected by " + names
+                    : "Why %s rejected it".formatted(names);
+        }
+
+        public boolean isBesideRecordedEvent() {
+            return isLaterDelivery() || !conflicts.isEmpty();
+        }
+
+        /** The rejections to explain. Consumers that give the same explanation share one. */
+        public List<OpenRejection> reasons() {
+            Map<Violation, OpenRejection> byViolation = new LinkedHashMap<>();
+            rejections.forEach(open -> byViolation.putIfAbsent(open.why, open));
+            return List.copyOf(byViolation.values());
+        }
+
+        public boolean isProvidersConflict() {
+            return rejections.stream().anyMatch(OpenRejection::isProvidersConflict);
+        }
+
+        /** The rejections whose replay can help. Replaying one of them offers the content to all consumers. */
+        public List<OpenRejection> replayable() {
+            return rejections.stream().filter(OpenRejection::mayReplay).toList();
+        }
+
+        public String replayLabel() {
+            return consumers().isEmpty() ? "Replay" : "Replay for " + consumers();
+        }
+
+        private boolean isLaterDelivery() {
+            return rejections.stream().anyMatch(OpenRejection::isLaterDelivery);
+        }
+
+        private String consumers() {
+            return TextFormatter.list(rejections.stream()
+                    .flatMap(open -> Stream.ofNullable(open.rejection.consumer()))
+                    .distinct()
+                    .toList());
         }
     }
 }

@@ -63,7 +63,7 @@ class IncidentDiagnosis {
         String message = null;
         if (analysis.byProducer()) {
             message = count == 1
-                    ? writeAboutOne(group, newest, analysis.why(), value)
+                    ? writeAboutOne(newest, analysis.why(), value)
                     : writeAboutMany(group, count, newest, analysis.why(), value);
         }
         return new Steps(
@@ -71,12 +71,12 @@ class IncidentDiagnosis {
     }
 
     /** Writes the message that asks a producer to correct its only rejected event. */
-    private String writeAboutOne(Group group, Rejection rejection, Violation why, @Nullable String value) {
+    private String writeAboutOne(Rejection rejection, Violation why, @Nullable String value) {
         String id = Objects.toString(rejection.event().abbreviated().id(), "");
         return "Your event %s was rejected: %s".formatted(id, why.detail())
                 + (value == null ? "" : " Its " + value + ".")
                 + "\nPlease correct it, and send it again"
-                + (group.reasonType().isConflict() ? "." : " with the same id.")
+                + (why.reason().isConflict() ? "." : " with the same id.")
                 + (sampler.isBatch(rejection)
                         ? " The other events of its batch were rejected with it, so send them again too."
                         : "");
@@ -88,7 +88,7 @@ class IncidentDiagnosis {
         return "%s of your events were rejected: %s".formatted(TextFormatter.number(count), why.detail())
                 + (value == null ? "" : " In the newest, " + value + ".")
                 + "\nPlease correct them, and send them again"
-                + (group.reasonType().isConflict() ? "." : " with the same ids.")
+                + (why.reason().isConflict() ? "." : " with the same ids.")
                 + (sampler.isBatch(newest)
                         ? " The other events of their batches were rejected with them, so send those again too."
                         : "")
@@ -110,10 +110,17 @@ class IncidentDiagnosis {
     }
 
     private Analysis analyze(Group group, @Nullable ConsumerContract contract, Rejection newest) {
-        Optional<ValidEvent> event =
-                group.reasonType().isConflict() ? Optional.empty() : sampler.readEvent(IncidentCause.of(group), newest);
+        Optional<ValidEvent> event = sampler.readEvent(IncidentCause.of(group), newest);
         if (event.isEmpty()) {
             return Analysis.withoutVerdict(newest.firstViolation(), group, null);
+        }
+        String consumer = newest.consumer();
+        Optional<Violation> conflict = diagnosis.findConflict(newest);
+        if (consumer != null && conflict.isPresent()) {
+            return Analysis.ofConflict(
+                    conflict.get(),
+                    !rejectionGroups.isProvider(group.producer()),
+                    comparison.compareWithRecorded(event.get(), group.producer(), List.of(consumer)));
         }
         if (contract == null) {
             return Analysis.withoutVerdict(newest.firstViolation(), group, new Fix(null, !host.isStandalone(), null));
@@ -140,12 +147,15 @@ class IncidentDiagnosis {
                 .findDeclaration(contract.id())
                 .map(declared -> Fix.of(declared, event))
                 .orElse(null);
+        PayloadComparison.Result compared = comparison.compare(contract, event, group.producer(), violations);
         return new Analysis(
                 why,
                 byProducer,
+                !comparison.hasAcceptedVersionOf(contract, event),
                 byCondition,
-                comparison.compare(contract, event, violations),
-                new NewVersionAdvice(contract, event),
+                compared,
+                List.of(),
+                new NewVersionAdvice(contract, event, compared == null ? List.of() : compared.missingFields()),
                 fix);
     }
 }

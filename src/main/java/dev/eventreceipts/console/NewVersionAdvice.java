@@ -14,8 +14,13 @@ import tools.jackson.databind.node.StringNode;
 /**
  * Shows how a consumer would declare the version of a rejected event. It prints only facts about the consumer and the
  * event, and a placeholder if the event names no new version.
+ *
+ * @param missingFields the fields that the consumer reads, and that the event lacks
  */
-record NewVersionAdvice(ConsumerContract contract, ValidEvent event) {
+record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String> missingFields) {
+
+    /** Is no JSON Pointer, so that a contract does not load until a person has replaced it. */
+    private static final String POINTER_PLACEHOLDER = "<where it is now>";
 
     private static final String VERSION_PLACEHOLDER = "<new version>";
     private static final int MAX_LENGTH = 300;
@@ -59,13 +64,30 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event) {
 
     /** The entry for {@code accepts} in a contract file. */
     private String entry() {
+        return "- { version: %s%s }".formatted(versionForFile(), hasMissingFields() ? ", " + adapt() : "");
+    }
+
+    private String versionForFile() {
         if (isAccepted()) {
-            return "- { version: %s }".formatted(VERSION_PLACEHOLDER);
+            return VERSION_PLACEHOLDER;
         }
         JsonNode version = contract.identifyVersion(event);
         return version.isNumber()
-                ? "- { version: %s }".formatted(StringUtils.truncate(version.toString()))
-                : "- { version: <unused number>, name: %s }".formatted(quote(version.asString()));
+                ? StringUtils.truncate(version.toString())
+                : "<unused number>, name: " + quote(version.asString());
+    }
+
+    public boolean hasMissingFields() {
+        return !missingFields.isEmpty();
+    }
+
+    /** An adapter for each missing field. The pointer is a placeholder, because only a person knows the new place. */
+    public String adapt() {
+        List<String> fields = hasMissingFields() ? missingFields : List.of("buyerId");
+        return fields.stream()
+                .map(field -> "{ field: %s, pointer: %s }"
+                        .formatted(field.matches("[a-zA-Z]\\w*") ? field : quote(field), POINTER_PLACEHOLDER))
+                .collect(Collectors.joining(", ", "adapt: [", "]"));
     }
 
     public boolean hasConditions() {

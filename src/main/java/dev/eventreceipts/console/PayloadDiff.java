@@ -30,9 +30,9 @@ record PayloadDiff(
         Set<JsonPointer> unreadable,
         List<JsonPointer> violated) {
 
-    private static final int MAX_LINES = 1_000;
+    static final int MAX_LINES = 1_000;
     private static final int MAX_UNFOLDED = 12;
-    private static final int MAX_POINTER = 500;
+    static final int MAX_POINTER = 500;
 
     /** The result of comparing the payloads at one pointer. The constants are ordered by importance. */
     enum Kind {
@@ -96,12 +96,20 @@ record PayloadDiff(
                 .toList();
     }
 
-    /** How many lines a page shows at first: all of a small payload, and otherwise the important ones. */
-    static int countUnfolded(List<Line> lines) {
-        return (int) lines.stream()
-                .filter(line -> lines.size() <= MAX_UNFOLDED || line.kind.compareTo(Kind.READ) <= 0)
-                .limit(MAX_UNFOLDED)
-                .count();
+    /** The lines of a comparison as a page shows them. The most important lines must come first. */
+    record Table(List<Line> lines) {
+
+        /** The lines that are visible at first: all of a small payload, and otherwise the important ones. */
+        public List<Line> unfolded() {
+            return lines.stream()
+                    .filter(line -> lines.size() <= MAX_UNFOLDED || line.kind.compareTo(Kind.READ) <= 0)
+                    .limit(MAX_UNFOLDED)
+                    .toList();
+        }
+
+        public List<Line> folded() {
+            return lines.subList(unfolded().size(), lines.size());
+        }
     }
 
     /**
@@ -179,7 +187,7 @@ record PayloadDiff(
         return Kind.CHANGED;
     }
 
-    private static String show(JsonNode value) {
+    static String show(JsonNode value) {
         return value.isMissingNode() ? "" : StringUtils.truncate(value.toString(), 80);
     }
 }

@@ -1,14 +1,11 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.cloudevent.Delivery;
-import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.StrictJson;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
-import dev.eventreceipts.core.producer.ProducerRegistry;
-import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.revision.ContractRegistry;
@@ -16,7 +13,6 @@ import dev.eventreceipts.inbound.delivery.DeliveryService;
 import dev.eventreceipts.inbound.delivery.ValidationService;
 import dev.eventreceipts.operations.replay.DryRun;
 import dev.eventreceipts.operations.replay.DryRunService;
-import dev.eventreceipts.operations.search.EventHistoryService;
 import dev.eventreceipts.support.query.Sized;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,28 +33,20 @@ import tools.jackson.databind.JsonNode;
 @Component
 class RejectionDiagnosis {
 
-    private static final int MAX_DIFFERENCES = 10;
-
     private final ValidationService validation;
     private final ContractRegistry contracts;
     private final RejectionRepository rejections;
     private final DryRunService dryRuns;
-    private final EventHistoryService histories;
-    private final ProducerRegistry producers;
 
     RejectionDiagnosis(
             ValidationService validation,
             ContractRegistry contracts,
             RejectionRepository rejections,
-            DryRunService dryRuns,
-            EventHistoryService histories,
-            ProducerRegistry producers) {
+            DryRunService dryRuns) {
         this.validation = validation;
         this.contracts = contracts;
         this.rejections = rejections;
         this.dryRuns = dryRuns;
-        this.histories = histories;
-        this.producers = producers;
     }
 
     /**
@@ -115,9 +104,6 @@ class RejectionDiagnosis {
     @Nullable
     String value(Rejection rejection, Violation why) {
         Rejection loaded = withInput(rejection);
-        if (why.reason() == Reason.IDENTITY_CONFLICT) {
-            return describeConflict(loaded);
-        }
         Delivery input = loaded.delivery();
         String location = Objects.toString(why.location(), "");
         Reason reason = why.reason();
@@ -152,41 +138,25 @@ class RejectionDiagnosis {
     }
 
     /**
-     * Names the first fields in which a rejected webhook differs from the recorded event with the same source and id.
-     * Returns null if no difference is known.
+     * Finds the identity conflict that a replay of the rejection would end in. An event that was rejected for another
+     * reason becomes a conflict if its consumer has recorded other content under the same id in the meantime.
      */
-    private @Nullable String describeConflict(Rejection rejection) {
-        ProviderDefinition definition = producers.definitionOf(rejection.producer());
-        JsonNode rejected = StrictJson.parse(rejection.delivery().body());
-        EventSummary event = rejection.event();
-        if (definition == null || rejected == null || event.source() == null || event.id() == null) {
-            return null;
+    Optional<Violation> findConflict(Rejection rejection) {
+        if (rejection.reasonType().isConflict()) {
+            return Optional.of(rejection.firstViolation());
         }
-        List<String> pointers = histories.find(event.source(), event.id()).events().stream()
-                .filter(recorded -> !recorded.dataRemoved())
-                .limit(1)
-                .map(recorded ->
-                        definition.withoutChanges(recorded.toValidEvent().json()))
-                .flatMap(
-                        recorded -> findDifferences(JsonPointer.empty(), recorded, definition.withoutChanges(rejected)))
-                .limit(MAX_DIFFERENCES)
-                .toList();
-        return pointers.isEmpty() ? null : "the body differs from the recorded event at " + String.join(", ", pointers);
-    }
-
-    private static Stream<String> findDifferences(JsonPointer pointer, JsonNode one, JsonNode other) {
-        if (!one.isObject() || !other.isObject()) {
-            return one.equals(other) ? Stream.empty() : Stream.of(StringUtils.truncate(pointer.toString()));
-        }
-        return Stream.concat(one.propertyNames().stream(), other.propertyNames().stream())
-                .distinct()
-                .flatMap(name -> findDifferences(pointer.appendProperty(name), one.path(name), other.path(name)));
+        return dryRuns.tryReplay(List.of(withInput(rejection))).get(0).result().results().stream()
+                .flatMap(result -> result.rejections().stream())
+                .filter(details -> Objects.equals(details.consumer(), rejection.consumer()))
+                .map(details -> details.violations().get(0))
+                .filter(violation -> violation.reason().isConflict())
+                .findFirst();
     }
 
     /** The event that was rejected; null if the input is not one valid event. */
     @Nullable
     ValidEvent readEvent(Rejection rejection) {
-        List<ReadResult.Item> events = validation.validate(rejection).events();
+        List<ReadResult.Item> events = validation.validate(withInput(rejection)).events();
         return events.size() == 1 ? events.get(0).event() : null;
     }
 

@@ -172,7 +172,7 @@ class ConsoleIntegrationTests {
         deliverAll(type, count, n -> "{\"schemaVersion\":1}");
         try (WebClient browser = browser()) {
             HtmlPage page = incident(browser, type, "missing-data-status", type, 1);
-            String text = texts(page, "pre.wrap").get(0);
+            String text = texts(page, "#contact pre").get(0);
 
             assertThat(text).startsWith(count + " of your events were rejected").contains(introduction);
             assertThat(text.split(type + "-")).hasSize(named + 1);
@@ -252,7 +252,7 @@ class ConsoleIntegrationTests {
             HtmlPage event = list.getAnchorByText(id).click();
             assertThat(event.asNormalizedText()).contains("refunds@1 accepts only schema version 1.");
 
-            HtmlPage rejectedAgain = button(event, "Replay").click();
+            HtmlPage rejectedAgain = button(event, "Replay for refunds@1").click();
             assertThat(rejectedAgain.asNormalizedText()).contains("The last replay was rejected again");
 
             declare("refunds@1", REFUND, 7);
@@ -260,7 +260,7 @@ class ConsoleIntegrationTests {
                             () -> open(browser, "/console/consumer?id=refunds%401")
                                     .asXml(),
                             text -> text.contains("Version 7"));
-            HtmlPage resolved = button(rejectedAgain, "Replay").click();
+            HtmlPage resolved = button(rejectedAgain, "Replay for refunds@1").click();
             assertThat(resolved.asNormalizedText()).contains("The rejection is resolved", "anonymous replayed it");
             assertThat(open(browser, "/console/events?id=" + id).getAnchorByText(id))
                     .isNotNull();
@@ -461,6 +461,7 @@ class ConsoleIntegrationTests {
                 consumer,
                 "{ id: %1$s, types: [%1$s], when: [/app=shop, /size=L], reads: [{ field: size, type: string }] }"
                         .formatted(consumer));
+        deliver(consumer, ReceiverClient.newId(), "{\"schemaVersion\":1,\"size\":\"L\",\"app\":\"shop\"}", 201);
         String rejection = receiver.post(
                         "/shop/events", EventBuilder.order().type(consumer).headers(), data)
                 .at("/rejection");
@@ -918,8 +919,8 @@ class ConsoleIntegrationTests {
                     .doesNotContain("amountCents");
             assertThat(texts(page, "#fix > .repairs dt")).containsExactly("There is a new version");
             assertThat(page.getElementById("fix").getTextContent())
-                    .contains("seats.yaml", "multiply: 100")
-                    .doesNotContain("amountCents", "amountEuros", "@WebhookListener");
+                    .contains("seats.yaml", "multiply: 100", "{ field: amountCents, pointer: <where it is now> }")
+                    .doesNotContain("amountEuros", "@WebhookListener");
         }
     }
 
@@ -987,6 +988,7 @@ class ConsoleIntegrationTests {
     @Test
     void producersMistakeShowsItsValueAndNoReplay() throws IOException {
         deliverWith("ce-time", "2026-12-24 18:36", ReceiverClient.newId(), 1);
+        deliver(ReceiverClient.newId(), ReceiverClient.data(1, "paid"), 201);
         deliver(ReceiverClient.newId(), "{\"schemaVersion\":1,\"status\":17}", 422);
         receiver.post("/shop/events", Map.of("Content-Type", "application/cloudevents-batch+json"), """
                 [{"specversion":"0.3","id":"old","source":"urn:checkout:orders","type":"a","subject":"b"}]""");

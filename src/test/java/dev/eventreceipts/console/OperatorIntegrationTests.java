@@ -163,7 +163,11 @@ class OperatorIntegrationTests {
         for (String reason : List.of("a\0b", " ", "x".repeat(2_001))) {
             HtmlPage page = open("/console" + rejection);
             page.<HtmlInput>getElementByName("reason").setValue(reason);
-            assertThat(click(page, "Dismiss").getWebResponse().getStatusCode()).isEqualTo(400);
+            assertThat(page.<HtmlElement>querySelector("button[formaction$=dismiss]")
+                            .<HtmlPage>click()
+                            .getWebResponse()
+                            .getStatusCode())
+                    .isEqualTo(400);
         }
     }
 

@@ -23,6 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.htmlunit.WebClient;
+import org.htmlunit.html.DomNode;
 import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
@@ -293,7 +294,9 @@ class WebhookRetryIntegrationTests {
             login.<HtmlInput>getElementByName("username").setValue("ada");
             login.<HtmlInput>getElementByName("password").setValue("ada-password");
             HtmlPage page = login.<HtmlButton>querySelector("form button").click();
-            assertThat(page.asNormalizedText()).contains("differs from the recorded event at /data/object/amount\n");
+            assertThat(page.querySelectorAll(".diff .changed th"))
+                    .map(DomNode::getTextContent)
+                    .containsExactly("/data/object/amount");
 
             page.<HtmlInput>getElementByName("reason").setValue("another payment");
             HtmlPage recorded = page.<HtmlButton>querySelector("button[formaction$=record-as-new]")

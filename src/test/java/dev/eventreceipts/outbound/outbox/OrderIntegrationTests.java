@@ -943,7 +943,7 @@ class OrderIntegrationTests {
             assertThat(post(event).line()).isEqualTo("422 contract-update-required missing-key-tenant");
             String incident = "reason=missing-key-tenant&consumer=tenants&type=tenants&schemaVersion=1";
             assertThat(receiver.get("/console/incident?" + incident).text())
-                    .contains("tenants cannot find the ordering key tenant in events", "Contact the producer");
+                    .contains("tenants cannot find the ordering key tenant in events", "Or contact the producer");
             assertThat(post(event("strict", "a", 0, 1).replace("\"customer\":\"" + key, "\"customer\":\""))
                             .reason())
                     .isEqualTo("invalid-data-customer");

@@ -1,0 +1,218 @@
+package dev.eventreceipts.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import dev.eventreceipts.core.cloudevent.Fingerprint;
+import dev.eventreceipts.core.revision.ContractDirectory;
+import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.schema.InvalidContractException;
+import dev.eventreceipts.fixtures.Browsers;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.htmlunit.WebClient;
+import org.htmlunit.html.DomNode;
+import org.htmlunit.html.HtmlButton;
+import org.htmlunit.html.HtmlInput;
+import org.htmlunit.html.HtmlPage;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.security.crypto.bcrypt.BCrypt;
+
+/** The pages of an incident and of an event lead to the repair that fits. Each test has an event type of its own. */
+@Tag("slow")
+class RepairIntegrationTests {
+
+    private static final ContractDirectory CONTRACTS = new ContractDirectory();
+    private static final String READS = "reads: [{ field: driverId, type: string }]\n";
+    private static final String FIRST_VERSION = """
+            {"schemaVersion": 1, "driverId": "ada"}""";
+    private static final String RENAMED = """
+            {"schemaVersion": 3, "driver": {"id": "bob"}}""";
+
+    private static RunningReceiver running;
+    private static WebClient browser;
+
+    @BeforeAll
+    static void start() throws IOException {
+        CONTRACTS.write("idle", "{ id: idle, types: [idle] }");
+        running = RunningReceiver.start(
+                PostgresServer.newDatabase(),
+                "--event-receipts.contracts=" + CONTRACTS.path(),
+                "--event-receipts.operators.ada.role=admin",
+                "--event-receipts.operators.ada.password=" + BCrypt.hashpw("ada-password", BCrypt.gensalt(10)),
+                "--event-receipts.producers.app.sources=urn:app",
+                "--event-receipts.producers.app.tokens=" + Fingerprint.sha256("app".getBytes(UTF_8)),
+                "--event-receipts.producers.kiosk.sources=urn:kiosk",
+                "--event-receipts.producers.kiosk.tokens=" + Fingerprint.sha256("kiosk".getBytes(UTF_8)));
+        browser = Browsers.withoutScripts();
+        HtmlPage login = open("/console");
+        login.<HtmlInput>getElementByName("username").setValue("ada");
+        login.<HtmlInput>getElementByName("password").setValue("ada-password");
+        login.<HtmlButton>querySelector("form button").click();
+    }
+
+    @AfterAll
+    static void stop() {
+        browser.close();
+        running.close();
+    }
+
+    @Test
+    void firstSnippetForARenamedFieldHasAnAdapterThatLoadsOnlyWhenItIsFilledIn() throws IOException {
+        declare("renamed", "renamed", READS);
+        send("app", "renamed", "r-1", FIRST_VERSION);
+        send("app", "renamed", "r-2", RENAMED);
+
+        String snippet =
+                texts(openIncidentOfVersion3("renamed"), ".repairs pre").get(0);
+
+        assertThat(snippet).endsWith("- { version: 3, adapt: [{ field: driverId, pointer: <where it is now> }] }");
+        assertThatExceptionOfType(InvalidContractException.class)
+                .isThrownBy(() ->
+                        running.bean(ContractRegistry.class).parse("id: renamed\ntypes: [renamed]\n" + READS + snippet))
+                .withMessageContaining("must be a JSON Pointer");
+        declare("renamed", "renamed", READS + snippet.replace("<where it is now>", "/driver/id"));
+        assertThat(send("app", "renamed", "r-2", RENAMED).at("/receipts/0/projection/driverId"))
+                .isEqualTo("bob");
+    }
+
+    @Test
+    void pagePointsToTheContractUntilTheVersionHasBeenAccepted() throws IOException {
+        declare("bare", "bare", READS);
+        send("app", "bare", "b-1", FIRST_VERSION);
+        send("app", "bare", "b-2", RENAMED);
+        declare("bare", "bare", READS + "versions: [1, 3]");
+
+        HtmlPage page = openIncidentOfVersion3("bare");
+
+        assertThat(texts(page, "#answer a")).containsExactly("Change the consumer");
+        assertThat(texts(page, ".steps h2"))
+                .endsWith("Change the consumer", "Replay the rejected events", "Or contact app");
+        assertThat(texts(page, ".repairs pre")).startsWith("adapt: [{ field: driverId, pointer: <where it is now> }]");
+        send("app", "bare", "b-3", FIRST_VERSION.replace("1", "3"));
+        assertThat(texts(openIncidentOfVersion3("bare"), "#answer a")).containsExactly("Ask app to correct the events");
+    }
+
+    @Test
+    void lastAcceptedEventIsOneOfTheSameProducer() throws IOException {
+        declare("shared", "shared", READS);
+        send("app", "shared", "of-app", FIRST_VERSION.replace("}", ", \"tip\": 1}"));
+        send("kiosk", "shared", "of-kiosk", FIRST_VERSION);
+        send("app", "shared", "s-3", RENAMED.replace("}}", "}, \"tip\": 2}"));
+
+        HtmlPage page = openIncidentOfVersion3("shared");
+
+        assertThat(texts(page, ".diff thead a")).containsExactly("of-app", "s-3");
+        assertThat(texts(page, ".diff .new th")).containsExactly("/driver/id");
+    }
+
+    @Test
+    void conflictHasOneSectionForEachContentThatShowsWhatDiffers() throws IOException {
+        declare("billing", "fare.*", "");
+        declare("mail", "fare.*", "");
+        send("app", "fare.due", "twice", "{\"cents\": 1.0, \"stops\": [1, 2], \"note\": \"a\"}");
+        String rejection = send("app", "fare.paid", "twice", "{\"cents\": 1, \"stops\": [1, 3], \"tip\": 5}")
+                .at("/rejection");
+        send("app", "fare.due", "twice", "{}");
+
+        HtmlPage page = open("/console" + rejection);
+
+        assertThat(texts(page, ".rejected-content h2"))
+                .containsExactly(
+                        "This later delivery with the same id was rejected by billing and mail",
+                        "Another delivery with the same id was rejected by billing and mail");
+        DomNode section = page.querySelector(".rejected-content");
+        assertThat(texts(section, ".diff thead th")).contains("Recorded by billing and mail");
+        assertThat(texts(section, ".changed th")).containsExactly("type", "/stops/1");
+        assertThat(texts(section, ".changed td")).contains("\"fare.due\"", "\"fare.paid\"", "2", "3");
+        assertThat(texts(section, ".removed th, .new th")).containsExactly("/note", "/tip");
+        assertThat(texts(section, "button.irreversible")).containsExactly("Dismiss for billing", "Dismiss for mail");
+
+        section.<HtmlInput>querySelector("input[name=reason]").setValue("a mistake");
+        HtmlPage dismissed = section.<HtmlButton>getFirstByXPath(".//button[.='Dismiss for mail']")
+                .click();
+        assertThat(texts(dismissed, ".rejected-content h2"))
+                .contains("This later delivery with the same id was rejected by billing");
+    }
+
+    @Test
+    void conflictIsComparedWithTheContentOfTheRejectingConsumerUnlessThatHasExpired() throws IOException {
+        declare("any", "split", "");
+        declare("picky", "split", READS);
+        send("app", "split", "split", "{\"driverId\": 7}");
+        send("app", "split", "split", FIRST_VERSION);
+        String rejection = send("app", "split", "split", FIRST_VERSION.replace("ada", "eve"))
+                .at("/rejection");
+
+        DomNode section = open("/console" + rejection).querySelector(".rejected-content");
+
+        assertThat(texts(section, ".diff thead th")).contains("Recorded by any", "Recorded by picky");
+        assertThat(texts(section, ".changed td")).containsSubsequence("7", "\"eve\"", "\"ada\"", "\"eve\"");
+        running.bean(JdbcTemplate.class)
+                .update("update event_receipts_event set data = null, data_removed = true where event_id = 'split'");
+        assertThat(open("/console" + rejection).asNormalizedText())
+                .contains("The content that picky recorded has expired");
+    }
+
+    @Test
+    void incidentShowsThatAReplayHasEndedInAConflict() throws IOException {
+        declare("late", "late", READS);
+        String rejection = send("app", "late", "late", "{\"schemaVersion\": 3, \"driverId\": \"bob\"}")
+                .at("/rejection");
+        declare("late", "late", READS + "versions: [1, 3]");
+        send("app", "late", "late", FIRST_VERSION);
+        ReceiverClient ada = running.client().asOperator("ada", "ada-password");
+        assertThat(ada.postJson(rejection + "/replay", "{}").reason()).isEqualTo("identity-conflict");
+
+        HtmlPage page = openIncidentOfVersion3("late");
+
+        assertThat(page.asNormalizedText())
+                .contains("The last replay was rejected for another reason. identity-conflict")
+                .doesNotContain("Change the consumer", "There is a new version", "with the same id");
+        assertThat(texts(page, ".changed th")).contains("/driverId");
+        assertThat(texts(open("/console" + rejection), ".rejected-content p small"))
+                .containsExactly("identity-conflict");
+    }
+
+    private static void declare(String consumer, String type, String keys) {
+        CONTRACTS.write(consumer, "id: %s\ntypes: ['%s']\n%s".formatted(consumer, type, keys));
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
+    }
+
+    private static Response send(String producer, String type, String id, String data) {
+        String event = """
+                {"specversion": "1.0", "id": "%s", "source": "urn:%s", "type": "%s", "data": %s}""";
+        return running.client()
+                .post(
+                        "/events",
+                        Map.of("Authorization", "Bearer " + producer, "Content-Type", "application/cloudevents+json"),
+                        event.formatted(id, producer, type, data));
+    }
+
+    /** @param name of the consumer, and of its event type */
+    private static HtmlPage openIncidentOfVersion3(String name) throws IOException {
+        return open(
+                "/console/incident?reason=schema-version-not-accepted&schemaVersion=3&producer=app&consumer=%1$s&type=%1$s"
+                        .formatted(name));
+    }
+
+    private static HtmlPage open(String path) throws IOException {
+        return browser.getPage("http://localhost:" + running.port() + path);
+    }
+
+    private static List<String> texts(DomNode parent, String selector) {
+        return parent.querySelectorAll(selector).stream()
+                .map(DomNode::getTextContent)
+                .toList();
+    }
+}
