@@ -42,7 +42,7 @@ record EventPageModel(
         List<EventHistoryPage.Step> timeline,
         Instant seenAt) {
 
-    /** The page shows at most this many of the values that a consumer has read from the event. */
+    /** The page shows at most this many of the values in a receipt. */
     private static final int MAX_VALUES = 40;
 
     public EventSummary event() {
@@ -99,10 +99,9 @@ record EventPageModel(
     }
 
     /**
-     * Returns the values that each consumer has read from the event, by consumer and field name. Consumers without
-     * values are left out.
+     * Returns the values in each consumer's receipt, by consumer and field name. Consumers without values are left out.
      */
-    public Map<String, Map<String, String>> readValues() {
+    public Map<String, Map<String, String>> receiptValues() {
         Map<String, Map<String, String>> byConsumer = new TreeMap<>();
         for (StoredReceipt receipt : history.receipts()) {
             JsonValues.parse(receipt.projection())
@@ -115,6 +114,14 @@ record EventPageModel(
                                     StringUtils.truncate(field.getValue().toString(), 300)));
         }
         return byConsumer;
+    }
+
+    /** Whether a later attempt may have read the event with another contract than the receipt's. */
+    public boolean maySendOtherValuesTo(String consumer) {
+        return messages.stream()
+                .map(ShownMessage::message)
+                .filter(message -> message.consumer().equals(consumer))
+                .anyMatch(message -> message.isResent() || message.attempts() > 1);
     }
 
     public boolean hasAttributes() {

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.Rectangle;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 
@@ -120,10 +121,40 @@ class ConsumerPageBrowserTests {
     }
 
     @Test
-    void replayContractAndRevisionsAreFolded() throws IOException {
+    void contractComesFirstAndTheChartsAreSideBySide() {
+        open("/consumer?id=archive");
+        Browsers.awaitText(browser, "main", "Average delay");
+
+        assertThat(texts("main").get(0))
+                .containsSubsequence("/amount", "Who sends which version", "Replay", "Process again", "Average delay");
+        List<Rectangle> charts = findPlaces(".chart");
+        assertThat(charts).hasSize(2);
+        assertThat(charts.get(1).y).isEqualTo(charts.get(0).y);
+    }
+
+    @Test
+    void consumersOfAnEventAreOnConsecutiveLines() {
+        open("/events?id=booked");
+
+        assertThat(texts("#events .first small")).as("the subject's line").hasSize(1);
+        List<Rectangle> names = findPlaces("#events td:nth-last-child(2) .name");
+        assertThat(names).hasSize(3);
+        for (int i = 1; i < names.size(); i++) {
+            assertThat(names.get(i).y).isEqualTo(names.get(i - 1).y + names.get(i - 1).height);
+        }
+    }
+
+    private static List<Rectangle> findPlaces(String selector) {
+        return browser.findElements(By.cssSelector(selector)).stream()
+                .map(WebElement::getRect)
+                .toList();
+    }
+
+    @Test
+    void replayYamlAndRevisionsAreFolded() throws IOException {
         open("/consumer?id=archive");
         screenshot("no-incident");
-        String[] folded = {"Count events to replay", "/amount", "deliver-to", "Revision 1"};
+        String[] folded = {"Count events to replay", "deliver-to", "Revision 1"};
         assertThat(texts("main").get(0)).doesNotContain(folded);
 
         browser.findElements(By.cssSelector(".fold > summary")).forEach(WebElement::click);
@@ -182,6 +213,11 @@ class ConsumerPageBrowserTests {
                         .at("/items/0/history")
                         .size()
                 == 2);
+        open(EVENT + "reminded");
+        assertThat(texts("main").get(0))
+                .containsSubsequence("Values in the receipt of letters", "the target may have got other values");
+        open(EVENT + "archived");
+        assertThat(texts("main").get(0)).doesNotContain("other values");
     }
 
     @Test
@@ -200,7 +236,7 @@ class ConsumerPageBrowserTests {
     }
 
     @ParameterizedTest
-    @CsvSource({EVENT + "failed, .facts dt", "/events?id=failed, #events td:nth-child(5)"})
+    @CsvSource({EVENT + "failed, .facts dt", "/events?id=failed, #events td:nth-last-child(2)"})
     void consumersOfAnEventAreSortedByName(String page, String selector) {
         open(page);
 

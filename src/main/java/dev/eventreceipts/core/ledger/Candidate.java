@@ -192,7 +192,7 @@ public sealed interface Candidate {
         }
 
         /** The event's schema version, as a consumer's contract identifies it. */
-        String versionFor(@Nullable String consumer) {
+        public String versionFor(@Nullable String consumer) {
             return Optional.ofNullable(consumer)
                     .flatMap(contracts::find)
                     .map(contract -> contract.identifyVersion(event))

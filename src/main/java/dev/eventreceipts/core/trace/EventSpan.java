@@ -29,6 +29,7 @@ public final class EventSpan {
     private final @Nullable TraceContext parent;
     private final Observation observation;
     private Observation handover = Observation.NOOP;
+    private @Nullable String schemaVersion;
 
     /**
      * Marks a span as failed. A target's response and a handler's exception are left out, because they may quote data.
@@ -74,6 +75,12 @@ public final class EventSpan {
         return this;
     }
 
+    /** Adds the event's schema version to the logging context. An invalid event has none. */
+    public EventSpan withSchemaVersion(String version) {
+        schemaVersion = version;
+        return this;
+    }
+
     /**
      * Starts the child span in which the event is passed to the ledger or a target. The child ends with this span.
      *
@@ -95,6 +102,9 @@ public final class EventSpan {
         Map<String, String> before = Objects.requireNonNullElseGet(MDC.getCopyOfContextMap(), Map::of);
         MDC.put("eventId", printable(event.id()));
         MDC.put("eventSource", printable(event.source()));
+        if (schemaVersion != null) {
+            MDC.put("schemaVersion", printable(schemaVersion));
+        }
         MDC.put("consumer", consumer);
         if (parent != null) {
             MDC.put("traceId", parent.traceId()); // Lets logs show the trace id even without a tracer.
@@ -113,6 +123,7 @@ public final class EventSpan {
         run(() -> {
             MDC.remove("eventId");
             MDC.remove("eventSource");
+            MDC.remove("schemaVersion");
             work.run();
         });
     }

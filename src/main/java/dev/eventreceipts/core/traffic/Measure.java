@@ -1,11 +1,10 @@
 package dev.eventreceipts.core.traffic;
 
-/**
- * The quantities that the traffic statistics sum up per minute, for each producer or consumer. Replays are not counted.
- */
+/** The quantities that the traffic statistics sum up per minute, for each producer or consumer. */
 public enum Measure {
 
     // These are counted per producer. An event counts once, however many consumers subscribe to it.
+    // Replays are not counted.
 
     ACCEPTED,
     DUPLICATE,
@@ -24,7 +23,10 @@ public enum Measure {
 
     // These are counted per consumer.
 
+    /** New receipts. Like {@link #DELIVERED}, this includes those of replays. */
     ACCEPTED_BY_CONSUMER,
+
+    /** Deliveries that the consumer has rejected. */
     REJECTED_BY_CONSUMER,
 
     /** Those of the accepted events that did not meet the contract's {@code when}. */

@@ -123,7 +123,7 @@ public class TrafficCounter implements AutoCloseable {
     }
 
     /**
-     * Counts committed receipts, in memory.
+     * Counts the committed receipts of deliveries or of a replay, in memory.
      *
      * @param receipts the kind of each new receipt by its id, as {@link #register} has returned it
      */
@@ -133,6 +133,10 @@ public class TrafficCounter implements AutoCloseable {
             pendingCounts
                     .computeIfAbsent(kind.id(), id -> new PendingCount(kind, now))
                     .add(receipt, now);
+            add(Measure.ACCEPTED_BY_CONSUMER, kind.kind().consumer(), 1);
+            if (kind.kind().filtered()) {
+                add(Measure.FILTERED, kind.kind().consumer(), 1);
+            }
         });
     }
 

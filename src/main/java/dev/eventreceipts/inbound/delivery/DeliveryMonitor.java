@@ -5,7 +5,6 @@ import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
-import dev.eventreceipts.core.ledger.ReceiptView;
 import dev.eventreceipts.core.ledger.RecordingResult;
 import dev.eventreceipts.core.rejection.RejectionDetails;
 import dev.eventreceipts.core.rejection.UnhandledTypePolicy;
@@ -169,7 +168,7 @@ class DeliveryMonitor {
         metrics.count(producer, result);
         result.storedRejections(candidate).forEach(publisher::publishEvent);
         trafficCounter.add(measureOf(producer, result), producer, 1);
-        countTrafficOfConsumers(result);
+        countRejectionsByConsumer(result);
         if (candidate instanceof Candidate.Valid valid && valid.event().dataschema() != null) {
             valid.verdicts().stream()
                     .filter(Verdict.Accepted.class::isInstance)
@@ -207,20 +206,10 @@ class DeliveryMonitor {
         return unhandledTypes.contains(last, result.event().type(), producer) ? Measure.UNHANDLED : Measure.REJECTED;
     }
 
-    private void countTrafficOfConsumers(RecordingResult result) {
+    private void countRejectionsByConsumer(RecordingResult result) {
         for (RejectionDetails rejection : result.rejections()) {
             if (rejection.consumer() != null) {
                 trafficCounter.add(Measure.REJECTED_BY_CONSUMER, rejection.consumer(), 1);
-            }
-        }
-        for (RecordingResult.Entry entry : result.receipts()) {
-            if (entry.duplicate()) {
-                continue;
-            }
-            ReceiptView receipt = entry.receipt();
-            trafficCounter.add(Measure.ACCEPTED_BY_CONSUMER, receipt.consumer(), 1);
-            if (receipt.filteredBy() != null) {
-                trafficCounter.add(Measure.FILTERED, receipt.consumer(), 1);
             }
         }
     }

@@ -64,6 +64,10 @@ final class DeliverySpan {
 
     private void logResult(String summary) {
         if (log.isDebugEnabled()) {
+            if (candidate instanceof Candidate.Valid valid) {
+                span.withSchemaVersion(
+                        valid.versionFor(valid.consumers().stream().findFirst().orElse(null)));
+            }
             span.run(() -> log.debug("Delivery: {}", summary));
         }
     }

@@ -30,9 +30,9 @@ public record ErasureView(
         String href) {
 
     /**
-     * What an erasure removes.
+     * What an erasure removes. The numbers count stored copies, and one event can have several.
      *
-     * @param events recorded events whose data is erased
+     * @param events copies of recorded events whose data is erased
      * @param undeliveredMessages outbox messages of these events that are dismissed, and therefore never delivered
      * @param rejections rejected inputs that are deleted
      * @param openRejections how many of these rejections were open, and could still have been replayed

@@ -65,6 +65,7 @@ public class EventTypeService {
      * @param events how many were accepted
      * @param rejected how many were rejected, even if a replay has accepted them since. Only the newest 50,000
      *     rejections of all types are counted
+     * @param lastSeenAt when such an event was last recorded or rejected, which may have been in a replay
      */
     @Schema(name = "EventSender")
     public record Sender(

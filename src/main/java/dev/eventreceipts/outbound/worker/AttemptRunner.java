@@ -74,6 +74,7 @@ final class AttemptRunner {
     private EventSpan startSpan(OutboxMessage message) {
         TraceContext parent = message.receipt().event().trace();
         return new EventSpan(observations, "attempt", message.event(), message.consumer(), parent)
+                .withSchemaVersion(message.receipt().version())
                 .with("target", target.name())
                 .with("attempt", String.valueOf(message.attempts()));
     }

@@ -9,6 +9,7 @@ import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.fixtures.OnH2;
 import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.Project;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.fixtures.WebServer;
@@ -40,6 +41,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.MDC;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -205,6 +208,7 @@ class TraceIntegrationTests {
 
             assertThat(awaitCall(id))
                     .containsEntry("eventSource", ReceiverClient.SOURCE)
+                    .containsEntry("schemaVersion", "1")
                     .containsEntry("consumer", "stock")
                     .containsEntry("traceId", trace);
         }
@@ -232,6 +236,25 @@ class TraceIntegrationTests {
                     .singleElement()
                     .asString()
                     .contains("consumer=billing", "traceId=" + trace, "Attempt 1 to deliver to billing: status 500");
+        }
+
+        @Test
+        void loggerThatTheManualNamesShowsEachDeliveryWithItsSourceIdAndVersion(CapturedOutput output) {
+            String logger = "dev.eventreceipts.inbound.delivery.DeliverySpan";
+            String id = ReceiverClient.newId();
+            LoggingSystem logging = LoggingSystem.get(getClass().getClassLoader());
+            logging.setLogLevel(logger, LogLevel.DEBUG);
+            try {
+                receiver.post("/events", ReceiverClient.headers(id), ReceiverClient.data(7, "paid"));
+            } finally {
+                logging.setLogLevel(logger, null);
+            }
+
+            assertThat(Project.file("src/docs/monitoring.md")).content().contains(logger);
+            assertThat(output.getOut().lines().filter(line -> line.contains("eventId=" + id)))
+                    .singleElement()
+                    .asString()
+                    .contains("eventSource=" + ReceiverClient.SOURCE, "schemaVersion=7", "schema-version-not-accepted");
         }
 
         @ParameterizedTest

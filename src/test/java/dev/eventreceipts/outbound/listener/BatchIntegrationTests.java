@@ -289,7 +289,7 @@ class BatchIntegrationTests {
     void loggingContextOfABatchNamesNoSingleEvent() throws Exception {
         behavior = call -> assertThat(MDC.getCopyOfContextMap())
                 .containsEntry("consumer", "shop")
-                .doesNotContainKey("eventId");
+                .doesNotContainKeys("eventId", "schemaVersion");
 
         handle("a", "b", "c");
 

@@ -10,13 +10,15 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.schema.InvalidContractException;
 import dev.eventreceipts.fixtures.Browsers;
 import dev.eventreceipts.fixtures.PostgresServer;
-import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.support.database.DatabaseClock;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.htmlunit.WebClient;
+import org.htmlunit.html.DomElement;
 import org.htmlunit.html.DomNode;
 import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlInput;
@@ -28,9 +30,12 @@ import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 
-/** The pages of an incident and of an event lead to the repair that fits. Each test has an event type of its own. */
+/**
+ * The pages of an incident and of an event lead to the repair that fits, and show what has happened. Each test has an
+ * event type of its own.
+ */
 @Tag("slow")
-class RepairIntegrationTests {
+class RepairAdviceIntegrationTests {
 
     private static final ContractDirectory CONTRACTS = new ContractDirectory();
     private static final String READS = "reads: [{ field: driverId, type: string }]\n";
@@ -171,8 +176,7 @@ class RepairIntegrationTests {
                 .at("/rejection");
         declare("late", "late", READS + "versions: [1, 3]");
         send("app", "late", "late", FIRST_VERSION);
-        ReceiverClient ada = running.client().asOperator("ada", "ada-password");
-        assertThat(ada.postJson(rejection + "/replay", "{}").reason()).isEqualTo("identity-conflict");
+        assertThat(replay(rejection).reason()).isEqualTo("identity-conflict");
 
         HtmlPage page = openIncidentOfVersion3("late");
 
@@ -182,6 +186,45 @@ class RepairIntegrationTests {
         assertThat(texts(page, ".changed th")).contains("/driverId");
         assertThat(texts(open("/console" + rejection), ".rejected-content p small"))
                 .containsExactly("identity-conflict");
+    }
+
+    @Test
+    void consumerWithoutATargetCountsTheEventsOfAReplay() throws IOException {
+        declare("counted", "counted", READS);
+        send("app", "counted", "c-1", FIRST_VERSION);
+        String rejection =
+                send("app", "counted", "c-2", FIRST_VERSION.replace("1", "3")).at("/rejection");
+        declare("counted", "counted", READS + "versions: [1, 3]");
+
+        replay(rejection);
+
+        assertThat(texts(open("/console/consumer?id=counted"), ".facts span")).contains("2 recorded");
+    }
+
+    @Test
+    void timelineDatesARejectionFromAReplayAfterItsConsumerWasAdded() throws IOException {
+        declare("early", "dated", READS);
+        String rejection = send("app", "dated", "dated", RENAMED).at("/rejection");
+        Instant added = running.bean(DatabaseClock.class).instant();
+        declare("added", "dated", READS);
+
+        replay(rejection);
+
+        assertThat(findTimeOfRejection(rejection, "added")).isAfter(added);
+        send("app", "dated", "dated", RENAMED);
+        assertThat(findTimeOfRejection(rejection, "added")).isAfter(added);
+        assertThat(findTimeOfRejection(rejection, "early")).isBefore(added);
+    }
+
+    /** The time of the consumer's first line in the timeline on a rejection's page. */
+    private static Instant findTimeOfRejection(String rejection, String consumer) throws IOException {
+        DomElement time = open("/console" + rejection)
+                .getFirstByXPath("//ol[@class='timeline']/li[div/b='%s']/time".formatted(consumer));
+        return Instant.parse(time.getAttribute("datetime"));
+    }
+
+    private static Response replay(String rejection) {
+        return running.client().asOperator("ada", "ada-password").postJson(rejection + "/replay", "{}");
     }
 
     private static void declare(String consumer, String type, String keys) {
