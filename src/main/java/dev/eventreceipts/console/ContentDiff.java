@@ -4,6 +4,7 @@ import dev.eventreceipts.console.PayloadDiff.Kind;
 import dev.eventreceipts.console.PayloadDiff.Line;
 import dev.eventreceipts.core.schema.JsonValues;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -69,16 +70,25 @@ final class ContentDiff {
         if (recorded.isMissingNode() && rejected.isMissingNode()) {
             return;
         }
-        var line = new Line(
-                place,
-                PayloadDiff.show(recorded),
-                PayloadDiff.show(rejected),
-                classify(recorded, rejected, field != null),
-                field);
+        Kind kind = classify(recorded, rejected, field != null);
+        Line line = kind == Kind.CHANGED
+                ? new Line(place, showDifference(recorded, rejected), showDifference(rejected, recorded), kind, field)
+                : new Line(place, PayloadDiff.show(recorded), PayloadDiff.show(rejected), kind, field);
         List<Line> lines = line.isChange() ? changed : unchanged;
         if (lines.size() < PayloadDiff.MAX_LINES) {
             lines.add(line);
         }
+    }
+
+    /** Shows a value from just before the first character in which it differs, if that would otherwise be cut off. */
+    private static String showDifference(JsonNode value, JsonNode other) {
+        String text = value.toString();
+        int difference = Arrays.mismatch(text.toCharArray(), other.toString().toCharArray());
+        if (difference < PayloadDiff.MAX_VALUE) {
+            return PayloadDiff.show(value);
+        }
+        return "…"
+                + StringUtils.truncate(text.substring(difference - PayloadDiff.MAX_VALUE / 4), PayloadDiff.MAX_VALUE);
     }
 
     private static Kind classify(JsonNode recorded, JsonNode rejected, boolean isRead) {

@@ -232,13 +232,7 @@ record EventPageModel(
             boolean isLaterDelivery,
             @Nullable String value,
             boolean isProvidersConflict,
-            boolean mayReplay) {
-
-        /** The text of a button that concerns only this rejection, such as "Dismiss for billing". */
-        public String label(String action) {
-            return rejection.consumer() == null ? action : action + " for " + rejection.consumer();
-        }
-    }
+            boolean mayReplay) {}
 
     /**
      * One content of the event, with the open rejection of each consumer that does not accept it.
@@ -281,13 +275,26 @@ record EventPageModel(
             return rejections.stream().anyMatch(OpenRejection::isProvidersConflict);
         }
 
-        /** The rejections whose replay can help. Replaying one of them offers the content to all consumers. */
+        /**
+         * The rejections whose replay can help. Each needs its own, because a replay skips the other consumers here.
+         */
         public List<OpenRejection> replayable() {
             return rejections.stream().filter(OpenRejection::mayReplay).toList();
         }
 
-        public String replayLabel() {
-            return consumers().isEmpty() ? "Replay" : "Replay for " + consumers();
+        /**
+         * The text of a button that concerns only one rejection, such as "Dismiss for billing". It also names the
+         * reason if the consumer has rejected this content for several.
+         */
+        public String label(String action, OpenRejection open) {
+            String consumer = open.rejection.consumer();
+            if (consumer == null) {
+                return action;
+            }
+            long ofConsumer = rejections.stream()
+                    .filter(each -> consumer.equals(each.rejection.consumer()))
+                    .count();
+            return action + " for " + consumer + (ofConsumer > 1 ? " (" + open.rejection.reason() + ")" : "");
         }
 
         private boolean isLaterDelivery() {

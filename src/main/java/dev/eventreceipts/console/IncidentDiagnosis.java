@@ -62,7 +62,9 @@ class IncidentDiagnosis {
         String value = diagnosis.value(newest, analysis.why());
         String message = null;
         if (analysis.byProducer()) {
-            message = count == 1
+            // If only a replay has made this event a conflict, the incident's other events must keep their ids.
+            boolean isException = analysis.isConflict() && !group.reasonType().isConflict();
+            message = count == 1 || isException
                     ? writeAboutOne(newest, analysis.why(), value)
                     : writeAboutMany(group, count, newest, analysis.why(), value);
         }
@@ -70,7 +72,7 @@ class IncidentDiagnosis {
                 newest, analysis, value, message, rejectionGroups.isProvider(group.producer()), contracts.isSample());
     }
 
-    /** Writes the message that asks a producer to correct its only rejected event. */
+    /** Writes the message that asks a producer to correct one rejected event. */
     private String writeAboutOne(Rejection rejection, Violation why, @Nullable String value) {
         String id = Objects.toString(rejection.event().abbreviated().id(), "");
         return "Your event %s was rejected: %s".formatted(id, why.detail())

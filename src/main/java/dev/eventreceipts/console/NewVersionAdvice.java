@@ -4,9 +4,12 @@ import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.Condition;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.Field;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.util.StringUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.StringNode;
@@ -64,7 +67,7 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String
 
     /** The entry for {@code accepts} in a contract file. */
     private String entry() {
-        return "- { version: %s%s }".formatted(versionForFile(), hasMissingFields() ? ", " + adapt() : "");
+        return "- { version: %s%s }".formatted(versionForFile(), needsAdapters() ? ", " + adapt() : "");
     }
 
     private String versionForFile() {
@@ -77,17 +80,41 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String
                 : "<unused number>, name: " + quote(version.asString());
     }
 
-    public boolean hasMissingFields() {
-        return !missingFields.isEmpty();
+    public boolean needsAdapters() {
+        return !fieldsToAdapt().isEmpty();
     }
 
-    /** An adapter for each missing field. The pointer is a placeholder, because only a person knows the new place. */
+    /** The missing fields, and the fields whose values the newest accepted version converts. */
+    private List<String> fieldsToAdapt() {
+        Stream<String> converted = contract.partFor(event).reads().stream()
+                .map(Field::name)
+                .filter(field -> !conversionOf(field).isEmpty());
+        return Stream.concat(missingFields.stream(), converted).distinct().toList();
+    }
+
+    /** An adapter for each of those fields. It has placeholders, because only a person knows the place and the unit. */
     public String adapt() {
-        List<String> fields = hasMissingFields() ? missingFields : List.of("buyerId");
+        List<String> fields = needsAdapters() ? fieldsToAdapt() : List.of("buyerId");
         return fields.stream()
-                .map(field -> "{ field: %s, pointer: %s }"
-                        .formatted(field.matches("[a-zA-Z]\\w*") ? field : quote(field), POINTER_PLACEHOLDER))
+                .map(field -> "{ field: %s, pointer: %s%s }"
+                        .formatted(
+                                field.matches("[a-zA-Z]\\w*") ? field : quote(field),
+                                POINTER_PLACEHOLDER,
+                                conversionOf(field)))
                 .collect(Collectors.joining(", ", "adapt: [", "]"));
+    }
+
+    /**
+     * Placeholders for how the newest accepted version converts a field's values; empty if it does not. A new entry
+     * inherits no conversion, so without these it could pass euros as cents.
+     */
+    private String conversionOf(String field) {
+        return contract.partFor(event).acceptedVersions().stream()
+                .max(Comparator.comparing(AcceptedVersion::nameOrNumber, TextFormatter.VERSION_ORDER))
+                .flatMap(version -> version.adapter(field))
+                .map(adapter -> (adapter.multiply() == null ? "" : ", multiply: <was " + adapter.multiply() + ">")
+                        + (adapter.values().isEmpty() ? "" : ", values: <as before>"))
+                .orElse("");
     }
 
     public boolean hasConditions() {

@@ -34,6 +34,9 @@ record PayloadDiff(
     private static final int MAX_UNFOLDED = 12;
     static final int MAX_POINTER = 500;
 
+    /** A table shows at most this many characters of a value. */
+    static final int MAX_VALUE = 80;
+
     /** The result of comparing the payloads at one pointer. The constants are ordered by importance. */
     enum Kind {
         /** The consumer reads this pointer, and its value is gone. */
@@ -188,6 +191,6 @@ record PayloadDiff(
     }
 
     static String show(JsonNode value) {
-        return value.isMissingNode() ? "" : StringUtils.truncate(value.toString(), 80);
+        return value.isMissingNode() ? "" : StringUtils.truncate(value.toString(), MAX_VALUE);
     }
 }

@@ -3,6 +3,7 @@ package dev.eventreceipts.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.core.revision.ContractDirectory;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 
@@ -89,6 +92,66 @@ class RepairAdviceIntegrationTests {
         declare("renamed", "renamed", READS + snippet.replace("<where it is now>", "/driver/id"));
         assertThat(send("app", "renamed", "r-2", RENAMED).at("/receipts/0/projection/driverId"))
                 .isEqualTo("bob");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "multiplied | number | multiply: 100                | multiply: <was 100>",
+                "mapped     | string | values: [{ from: A, to: a }] | values: <as before>"
+            })
+    void snippetDoesNotLoadWithoutADecisionAboutTheConversionOfTheLastVersion(
+            String name, String type, String conversion, String placeholder) throws IOException {
+        String keys = """
+                reads: [{ field: fare, type: %s }]
+                accepts:
+                - { version: 1 }
+                - { version: 2, adapt: [{ field: fare, pointer: /fare, %s }] }
+                """.formatted(type, conversion);
+        declare(name, name, keys);
+        send("app", name, name, "{\"schemaVersion\": 3, \"fare\": 12}");
+
+        String snippet = texts(openIncidentOfVersion3(name), ".repairs pre").get(0);
+
+        assertThat(snippet).contains("{ field: fare, pointer: <where it is now>, " + placeholder);
+        String contract = "id: a\ntypes: [a]\n" + keys + snippet.replace("<where it is now>", "/fare");
+        ContractRegistry registry = running.bean(ContractRegistry.class);
+        assertThatExceptionOfType(InvalidContractException.class).isThrownBy(() -> registry.parse(contract));
+        assertThatNoException().isThrownBy(() -> registry.parse(contract.replace(placeholder, conversion)));
+    }
+
+    @Test
+    void eachButtonOfARejectedContentConcernsOneRejection() throws IOException {
+        declare("north", "both", READS);
+        declare("south", "both", READS);
+        String rejection = send("app", "both", "both", RENAMED).at("/rejection");
+        declare("north", "both", READS + "versions: [1, 3]");
+        send("app", "both", "both", RENAMED);
+        declare("south", "both", "versions: [1, 3]");
+
+        HtmlPage page = open("/console" + rejection);
+
+        assertThat(texts(page, "button.irreversible"))
+                .containsExactlyInAnyOrder(
+                        "Dismiss for north (schema-version-not-accepted)",
+                        "Dismiss for north (missing-data-driverId)",
+                        "Dismiss for south");
+        HtmlPage replayed = page.<HtmlButton>getFirstByXPath("//button[.='Replay for south']")
+                .click();
+        assertThat(replayed.asNormalizedText()).contains("south accepted it");
+    }
+
+    @Test
+    void conflictShowsWhereLongValuesDiffer() throws IOException {
+        declare("linked", "linked", "");
+        String data = "{\"url\": \"https://example.com/" + "a".repeat(100) + "?signature=%s\"}";
+        send("app", "linked", "linked", data.formatted("first"));
+        String rejection =
+                send("app", "linked", "linked", data.formatted("second")).at("/rejection");
+
+        assertThat(String.join(" ", texts(open("/console" + rejection), ".changed td")))
+                .containsSubsequence("signature=first", "signature=second");
     }
 
     @Test
@@ -172,6 +235,7 @@ class RepairAdviceIntegrationTests {
     @Test
     void incidentShowsThatAReplayHasEndedInAConflict() throws IOException {
         declare("late", "late", READS);
+        send("app", "late", "no-conflict", RENAMED);
         String rejection = send("app", "late", "late", "{\"schemaVersion\": 3, \"driverId\": \"bob\"}")
                 .at("/rejection");
         declare("late", "late", READS + "versions: [1, 3]");
@@ -184,6 +248,9 @@ class RepairAdviceIntegrationTests {
                 .contains("The last replay was rejected for another reason. identity-conflict")
                 .doesNotContain("Change the consumer", "There is a new version", "with the same id");
         assertThat(texts(page, ".changed th")).contains("/driverId");
+        assertThat(texts(page, "#contact pre").get(0))
+                .startsWith("Your event late ")
+                .doesNotContain("no-conflict");
         assertThat(texts(open("/console" + rejection), ".rejected-content p small"))
                 .containsExactly("identity-conflict");
     }
@@ -202,8 +269,9 @@ class RepairAdviceIntegrationTests {
     }
 
     @Test
-    void timelineDatesARejectionFromAReplayAfterItsConsumerWasAdded() throws IOException {
+    void timelineDatesARejectionFromAReplayAfterItsConsumerHasSubscribed() throws IOException {
         declare("early", "dated", READS);
+        declare("added", "another-type", READS);
         String rejection = send("app", "dated", "dated", RENAMED).at("/rejection");
         Instant added = running.bean(DatabaseClock.class).instant();
         declare("added", "dated", READS);
