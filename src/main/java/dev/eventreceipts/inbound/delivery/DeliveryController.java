@@ -6,22 +6,20 @@ import dev.eventreceipts.core.cloudevent.TraceContext;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.traffic.GapCause;
 import dev.eventreceipts.inbound.delivery.BodyReader.Body;
-import dev.eventreceipts.inbound.delivery.DeliveryResponseFactory.Response;
 import dev.eventreceipts.inbound.delivery.ProducerAuthentication.PendingSender;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Hidden;
 import jakarta.servlet.http.HttpServletRequest;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.ProblemDetail;
+import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Receives CloudEvents in binary, structured and batched mode. An event has one of four outcomes:
@@ -47,43 +45,24 @@ class DeliveryController {
     private final DeliveryService deliveries;
     private final DeliveryMonitor monitor;
     private final BodyReader bodies;
-    private final JsonMapper mapper;
 
     DeliveryController(
             ProducerRegistry producers,
             ProducerAuthentication authentication,
             DeliveryService deliveries,
             DeliveryMonitor monitor,
-            BodyReader bodies,
-            ResponseFormat format) {
+            BodyReader bodies) {
         this.producers = producers;
         this.authentication = authentication;
         this.deliveries = deliveries;
         this.monitor = monitor;
         this.bodies = bodies;
-        this.mapper = format.mapper();
     }
 
     @PostMapping("/events")
-    void receive(HttpServletRequest request, HttpServletResponse out) throws IOException {
+    ResponseEntity<Object> receive(HttpServletRequest request) {
         Instant arrivedAt = monitor.now();
         PendingSender sender = authentication.checkHeaders(request);
-        try {
-            Response response = readAndProcess(request, sender, arrivedAt);
-            write(response, Preferences.from(request), out);
-        } catch (ProblemException e) {
-            if (e.getBody().getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
-                monitor.onNotStored(
-                        sender.tokenOwner(),
-                        GapCause.TOO_LARGE,
-                        arrivedAt,
-                        "413. " + e.getBody().getDetail());
-            }
-            throw e;
-        }
-    }
-
-    private Response readAndProcess(HttpServletRequest request, PendingSender sender, Instant arrivedAt) {
         try (Body body = bodies.read(request)) {
             String producer = sender.verify(body.bytes());
             DeliveryMetrics.setProducer(request, producer);
@@ -91,23 +70,19 @@ class DeliveryController {
 
             DeliveryService.Result result = deliveries.process(toDelivery(producer, request, body.bytes()), arrivedAt);
 
-            if (producers.acknowledgesRejected(producer) && result.isRejectedAndStored()) {
-                return DeliveryResponseFactory.acknowledge(result);
-            }
-            return DeliveryResponseFactory.respond(result);
+            ResponseEntity<Object> response = producers.acknowledgesRejected(producer) && result.isRejectedAndStored()
+                    ? DeliveryResponseFactory.acknowledge(result) // 200, for a sender that cannot correct an event
+                    : DeliveryResponseFactory.respond(result); // 201 new, 200 duplicate, 400 invalid, 422 unreadable
+            return Preferences.from(request).applyTo(response);
+        } catch (ProblemException e) {
+            reportIfTooLarge(e.getBody(), sender, arrivedAt);
+            throw e;
         }
     }
 
-    private void write(Response response, Preferences preferences, HttpServletResponse out) throws IOException {
-        boolean mayOmitBody = response.status() == 200 || response.status() == 201;
-        if (mayOmitBody && preferences.wantsNoBody()) {
-            if (preferences.wantsMinimalResponse()) {
-                out.setHeader("Preference-Applied", "return=minimal");
-            }
-            // A response without a body must be 201 or 204, not 200 (CloudEvents webhooks 1.0.2 section 2.2).
-            response.withoutBody(response.status() == 200 ? 204 : 201).writeTo(out, mapper);
-        } else {
-            response.writeTo(out, mapper);
+    private void reportIfTooLarge(ProblemDetail problem, PendingSender sender, Instant arrivedAt) {
+        if (problem.getStatus() == ProblemType.EVENT_TOO_LARGE.status()) {
+            monitor.onNotStored(sender.tokenOwner(), GapCause.TOO_LARGE, arrivedAt, "413. " + problem.getDetail());
         }
     }
 

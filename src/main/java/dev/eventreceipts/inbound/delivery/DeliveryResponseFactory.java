@@ -9,13 +9,10 @@ import dev.eventreceipts.core.ledger.RecordingResult;
 import dev.eventreceipts.core.rejection.RejectionDetails;
 import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.ProblemType;
-import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +20,6 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.MediaType;
 import org.springframework.http.ProblemDetail;
 import org.springframework.http.ResponseEntity;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Creates the responses to deliveries and replays. The content type is set explicitly, so that no {@code Accept} header
@@ -55,60 +51,26 @@ public final class DeliveryResponseFactory {
      */
     public record BatchResponse(List<Object> items) {}
 
-    /**
-     * @param location the URL of the first new receipt, if any
-     * @param contentType null for a response without a body
-     * @param body bytes are sent as they are, and anything else as JSON
-     */
-    public record Response(
-            int status, @Nullable String location, @Nullable String contentType, Object body) {
-
-        Response(int status, @Nullable String location, Object body) {
-            this(
-                    status,
-                    location,
-                    status < 400 ? MediaType.APPLICATION_JSON_VALUE : MediaType.APPLICATION_PROBLEM_JSON_VALUE,
-                    body);
-        }
-
-        Response withoutBody(int newStatus) {
-            return new Response(newStatus, location, null, new byte[0]);
-        }
-
-        /** Sends the response in one write. Spring MVC's converters took 7 to 9 % of a delivery's processor time. */
-        void writeTo(HttpServletResponse out, JsonMapper mapper) throws IOException {
-            byte[] bytes = body instanceof byte[] raw ? raw : mapper.writeValueAsBytes(body);
-            out.setStatus(status);
-            if (location != null) {
-                out.setHeader(HttpHeaders.LOCATION, location);
-            }
-            if (contentType != null) {
-                out.setContentType(contentType);
-                out.setContentLength(bytes.length);
-                out.getOutputStream().write(bytes);
-            }
-        }
-
-        public ResponseEntity<Object> toEntity() {
-            var entity =
-                    ResponseEntity.status(status).header(HttpHeaders.CONTENT_TYPE, Objects.requireNonNull(contentType));
-            return (location == null ? entity : entity.header(HttpHeaders.LOCATION, location)).body(body);
-        }
-    }
-
     /** The response to a delivery or a replay. */
-    public static Response respond(DeliveryService.Result delivery) {
+    public static ResponseEntity<Object> respond(DeliveryService.Result delivery) {
         List<RecordingResult> results = delivery.results();
         return delivery.batch() ? batch(results) : single(results.get(0));
     }
 
-    private static Response single(RecordingResult result) {
-        String location = result.receipts().stream()
+    private static ResponseEntity<Object> single(RecordingResult result) {
+        ResponseEntity.BodyBuilder response = json(statusOf(result));
+        result.receipts().stream()
                 .filter(entry -> !entry.duplicate() && result.rejections().isEmpty())
-                .map(entry -> entry.receipt().href())
                 .findFirst()
-                .orElse(null);
-        return new Response(statusOf(result), location, body(result, null));
+                .ifPresent(entry ->
+                        response.header(HttpHeaders.LOCATION, entry.receipt().href()));
+        return response.body(body(result, null));
+    }
+
+    /** Begins a response whose body is JSON or, for an error, problem details. */
+    static ResponseEntity.BodyBuilder json(int status) {
+        return ResponseEntity.status(status)
+                .contentType(status < 400 ? MediaType.APPLICATION_JSON : MediaType.APPLICATION_PROBLEM_JSON);
     }
 
     private static int statusOf(RecordingResult result) {
@@ -150,7 +112,7 @@ public final class DeliveryResponseFactory {
      * Creates the response to a webhook, whose status is always 200. Several events are listed as items, as in a batch,
      * and {@code state} is the worst of their states.
      */
-    static Response respondToWebhook(List<RecordingResult> results) {
+    static ResponseEntity<Object> respondToWebhook(List<RecordingResult> results) {
         if (results.size() == 1) {
             return acknowledge(results.get(0));
         }
@@ -159,23 +121,21 @@ public final class DeliveryResponseFactory {
                 .map(RecordingResult::state)
                 .max(Comparator.naturalOrder())
                 .orElse(DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED);
-        return new Response(200, null, Map.of("state", state, "items", items));
+        return json(200).body(Map.of("state", state, "items", items));
     }
 
     /** Answers 200 to a delivery whose rejections are stored. The items of a batch keep their own status. */
-    static Response acknowledge(DeliveryService.Result delivery) {
+    static ResponseEntity<Object> acknowledge(DeliveryService.Result delivery) {
         List<RecordingResult> results = delivery.results();
-        return delivery.batch()
-                ? new Response(200, null, new BatchResponse(batchItems(results)))
-                : acknowledge(results.get(0));
+        return delivery.batch() ? json(200).body(new BatchResponse(batchItems(results))) : acknowledge(results.get(0));
     }
 
-    private static Response acknowledge(RecordingResult result) {
+    private static ResponseEntity<Object> acknowledge(RecordingResult result) {
         Object body = body(result, null);
         if (body instanceof ProblemDetail problem) {
             problem.setStatus(200);
         }
-        return new Response(200, null, body);
+        return json(200).body(body);
     }
 
     private static List<Object> batchItems(List<RecordingResult> results) {
@@ -186,7 +146,7 @@ public final class DeliveryResponseFactory {
      * Creates the response to a batch. The status is 200 if every event is recorded, the events' common status if all
      * are rejected with the same one, and 207 otherwise.
      */
-    private static Response batch(List<RecordingResult> results) {
+    private static ResponseEntity<Object> batch(List<RecordingResult> results) {
         List<Object> items = batchItems(results);
         Set<Integer> statuses = items.stream()
                 .map(item -> item instanceof ProblemDetail problem ? problem.getStatus() : 200)
@@ -198,9 +158,9 @@ public final class DeliveryResponseFactory {
             problem.setProperty("state", first.state());
             problem.setProperty("effect", results.stream().anyMatch(RecordingResult::hasEffect));
             problem.setProperty("items", items);
-            return new Response(problem.getStatus(), null, problem);
+            return json(problem.getStatus()).body(problem);
         }
-        return new Response(statuses.size() > 1 ? 207 : 200, null, new BatchResponse(items));
+        return json(statuses.size() > 1 ? 207 : 200).body(new BatchResponse(items));
     }
 
     /**

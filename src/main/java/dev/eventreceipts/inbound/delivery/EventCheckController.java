@@ -5,7 +5,6 @@ import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.inbound.delivery.BodyReader.Body;
-import dev.eventreceipts.inbound.delivery.DeliveryResponseFactory.Response;
 import dev.eventreceipts.inbound.delivery.ProducerAuthentication.PendingSender;
 import dev.eventreceipts.inbound.delivery.ValidationService.Envelopes;
 import dev.eventreceipts.support.security.AccessRules;
@@ -59,12 +58,11 @@ class EventCheckController {
         try (Body body = bodies.read(request)) {
             String producer = sender.verify(body.bytes());
             body.admit();
-            return check(DeliveryController.toDelivery(producer, request, body.bytes()))
-                    .toEntity();
+            return check(DeliveryController.toDelivery(producer, request, body.bytes()));
         }
     }
 
-    private Response check(Delivery delivery) {
+    private ResponseEntity<Object> check(Delivery delivery) {
         Contracts snapshot = contracts.fresh();
         Envelopes envelopes = validation.checkEnvelopesWithoutSplitting(delivery);
         rateLimits.consumeForCheck(delivery.producer(), envelopes.countEvents());

@@ -6,11 +6,11 @@ import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
-import dev.eventreceipts.inbound.delivery.DeliveryResponseFactory.Response;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ProblemDetail;
+import org.springframework.http.ResponseEntity;
 
 /**
  * Creates the responses of {@code POST /events/check}. The status is 200 only if every consumer accepts every event.
@@ -42,12 +42,12 @@ final class EventCheckResponseFactory {
         }
     }
 
-    static Response respond(Candidate candidate) {
+    static ResponseEntity<Object> respond(Candidate candidate) {
         if (candidate instanceof Candidate.Invalid invalid) {
             ProblemDetail problem =
                     problem(DeliveryState.REJECTED, invalid.result().violations());
             problem.setProperty("event", invalid.result().event());
-            return new Response(problem.getStatus(), null, problem);
+            return DeliveryResponseFactory.json(problem.getStatus()).body(problem);
         }
         Candidate.Valid valid = (Candidate.Valid) candidate;
         EventSummary event = valid.event().summary();
@@ -55,29 +55,30 @@ final class EventCheckResponseFactory {
                 valid.verdicts().stream().map(ConsumerResult::of).toList();
         List<Violation> violations = valid.violations();
         if (violations.isEmpty()) {
-            return new Response(200, null, new Accepted(false, event, consumers));
+            return DeliveryResponseFactory.json(200).body(new Accepted(false, event, consumers));
         }
         ProblemDetail problem = problem(DeliveryState.CONTRACT_UPDATE_REQUIRED, violations);
         problem.setProperty("event", event);
         problem.setProperty("consumers", consumers);
-        return new Response(problem.getStatus(), null, problem);
+        return DeliveryResponseFactory.json(problem.getStatus()).body(problem);
     }
 
     /** Answers a batch of valid events. If any is rejected, the problem has the violations of the first such event. */
-    static Response respondToBatch(List<Candidate> candidates) {
-        List<Object> items =
-                candidates.stream().map(candidate -> respond(candidate).body()).toList();
+    static ResponseEntity<Object> respondToBatch(List<Candidate> candidates) {
+        List<Object> items = candidates.stream()
+                .map(candidate -> respond(candidate).getBody())
+                .toList();
         Optional<List<Violation>> firstRejection = candidates.stream()
                 .map(candidate -> ((Candidate.Valid) candidate).violations())
                 .filter(violations -> !violations.isEmpty())
                 .findFirst();
         if (firstRejection.isEmpty()) {
-            return new Response(200, null, new AcceptedBatch(false, items));
+            return DeliveryResponseFactory.json(200).body(new AcceptedBatch(false, items));
         }
         ProblemDetail problem = problem(DeliveryState.CONTRACT_UPDATE_REQUIRED, firstRejection.get());
         problem.setDetail("At least one event of the batch would be rejected; its item says why.");
         problem.setProperty("items", items);
-        return new Response(problem.getStatus(), null, problem);
+        return DeliveryResponseFactory.json(problem.getStatus()).body(problem);
     }
 
     private static ProblemDetail problem(DeliveryState state, List<Violation> violations) {

@@ -8,6 +8,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.ResponseEntity;
 
 /**
  * The {@code Prefer} headers of a request (RFC 7240 section 2).
@@ -65,5 +67,20 @@ record Preferences(Map<String, String> values) {
      */
     boolean wantsNoBody() {
         return wantsMinimalResponse() || values.containsKey("reply");
+    }
+
+    /** Removes the body of a 200 or 201 if the sender wants none. Returns any other response unchanged. */
+    ResponseEntity<Object> applyTo(ResponseEntity<Object> response) {
+        int status = response.getStatusCode().value();
+        if (!wantsNoBody() || (status != 200 && status != 201)) {
+            return response;
+        }
+        HttpHeaders headers = HttpHeaders.copyOf(response.getHeaders());
+        headers.remove(HttpHeaders.CONTENT_TYPE);
+        if (wantsMinimalResponse()) {
+            headers.set("Preference-Applied", "return=minimal");
+        }
+        // A response without a body must be 201 or 204, not 200 (CloudEvents webhooks 1.0.2 section 2.2).
+        return ResponseEntity.status(status == 200 ? 204 : 201).headers(headers).build();
     }
 }

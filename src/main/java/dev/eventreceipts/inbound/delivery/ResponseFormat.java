@@ -29,11 +29,6 @@ final class ResponseFormat implements WebMvcConfigurer {
                 .build();
     }
 
-    /** The mapper for the responses to deliveries, which are written without a converter. */
-    JsonMapper mapper() {
-        return mapper;
-    }
-
     @Override
     @SuppressWarnings("removal") // Spring Boot 4.0.0 does not have its successor, configureMessageConvertersList.
     public void extendMessageConverters(List<HttpMessageConverter<?>> converters) {

@@ -11,14 +11,12 @@ import dev.eventreceipts.core.provider.IncomingWebhook;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.traffic.GapCause;
 import dev.eventreceipts.inbound.delivery.BodyReader.Body;
-import dev.eventreceipts.inbound.delivery.DeliveryResponseFactory.Response;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Hidden;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Collections;
@@ -27,14 +25,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.MediaType;
+import org.springframework.http.ResponseEntity;
 import org.springframework.util.LinkedCaseInsensitiveMap;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestMethod;
 import org.springframework.web.bind.annotation.RestController;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Receives the webhooks of providers. Every stored event is answered 200, even a rejected one, because a provider
@@ -74,7 +73,6 @@ class WebhookController {
     private final OversizedWebhookRecorder oversized;
     private final DeliveryMonitor monitor;
     private final Clock clock;
-    private final JsonMapper mapper;
 
     WebhookController(
             ProducerRegistry producers,
@@ -83,8 +81,7 @@ class WebhookController {
             BodyReader bodies,
             OversizedWebhookRecorder oversized,
             DeliveryMonitor monitor,
-            Clock clock,
-            ResponseFormat format) {
+            Clock clock) {
         this.producers = producers;
         this.authentication = authentication;
         this.webhooks = webhooks;
@@ -92,27 +89,26 @@ class WebhookController {
         this.oversized = oversized;
         this.monitor = monitor;
         this.clock = clock;
-        this.mapper = format.mapper();
     }
 
     @RequestMapping(
             path = {"/webhooks/{producer}", "/webhooks/{producer}/{tenant}"},
             method = {RequestMethod.POST, RequestMethod.GET})
-    void receiveWebhook(
+    ResponseEntity<Object> receiveWebhook(
             @PathVariable("producer") String name,
             @PathVariable(name = "tenant", required = false) @Nullable String tenant,
             HttpServletRequest request,
-            HttpServletResponse out)
-            throws IOException {
+            HttpServletResponse servletResponse) {
         Instant arrivedAt = monitor.now();
         Provider provider = findProvider(name, tenant, request);
         if (request.getMethod().equals("HEAD")) { // Some providers check that the URL exists.
-            return;
+            return ResponseEntity.ok().build();
         }
         var endpoint = new Endpoint(provider, tenant, authentication.findSecrets(provider, tenant));
+        // A handshake may echo unauthenticated input. The header is set here, so that errors have it too.
+        servletResponse.setHeader("X-Content-Type-Options", "nosniff");
         try {
-            out.setHeader("X-Content-Type-Options", "nosniff"); // A handshake may echo unauthenticated input.
-            readAndProcess(endpoint, request, arrivedAt).writeTo(out, mapper);
+            return readAndProcess(endpoint, request, arrivedAt);
         } catch (DatabaseUnavailableException e) {
             webhooks.onNotStored(provider, GapCause.DATABASE_UNAVAILABLE, arrivedAt);
             throw e;
@@ -139,11 +135,11 @@ class WebhookController {
         return provider;
     }
 
-    private Response readAndProcess(Endpoint endpoint, HttpServletRequest request, Instant arrivedAt) {
+    private ResponseEntity<Object> readAndProcess(Endpoint endpoint, HttpServletRequest request, Instant arrivedAt) {
         try (Body body = bodies.readWebhook(request, endpoint.definition())) {
             var webhook =
                     new IncomingWebhook(request::getHeader, request.getQueryString(), endpoint.url(), body.bytes());
-            Response handshake = answerHandshake(endpoint, request, webhook);
+            ResponseEntity<Object> handshake = answerHandshake(endpoint, request, webhook);
             if (handshake != null) { // A handshake may be unauthenticated, so it gets no memory for processing.
                 return handshake;
             }
@@ -167,10 +163,11 @@ class WebhookController {
     }
 
     /** The response to a ping, or to a provider's request to verify the endpoint; null for any other request. */
-    private @Nullable Response answerHandshake(Endpoint endpoint, HttpServletRequest request, IncomingWebhook webhook) {
+    private @Nullable ResponseEntity<Object> answerHandshake(
+            Endpoint endpoint, HttpServletRequest request, IncomingWebhook webhook) {
         ProviderDefinition definition = endpoint.definition();
         if (definition.isPing(webhook)) {
-            return new Response(200, null, null, new byte[0]);
+            return ResponseEntity.ok().build();
         }
         byte[] answer = definition.answerVerification(
                 request.getMethod(),
@@ -182,11 +179,12 @@ class WebhookController {
             return null;
         }
         EndpointVerification verification = Objects.requireNonNull(definition.verification());
-        String contentType = verification.isJson() ? MediaType.APPLICATION_JSON_VALUE : MediaType.TEXT_PLAIN_VALUE;
-        return new Response(verification.status(), null, contentType, answer);
+        return ResponseEntity.status(verification.status())
+                .contentType(verification.isJson() ? MediaType.APPLICATION_JSON : MediaType.TEXT_PLAIN)
+                .body(answer);
     }
 
-    private Response process(Endpoint endpoint, HttpServletRequest request, IncomingWebhook webhook) {
+    private ResponseEntity<Object> process(Endpoint endpoint, HttpServletRequest request, IncomingWebhook webhook) {
         ProviderDefinition definition = endpoint.definition();
         ProblemType.MALFORMED_EVENT.throwIf(
                 definition.isVerification("POST", webhook),
@@ -201,7 +199,9 @@ class WebhookController {
         if (expected == null || Preferences.from(request).wantsFullResponse()) {
             return DeliveryResponseFactory.respondToWebhook(results);
         }
-        return new Response(200, null, expected.contentType(), expected.body().getBytes(UTF_8));
+        return ResponseEntity.ok()
+                .header(HttpHeaders.CONTENT_TYPE, expected.contentType())
+                .body(expected.body().getBytes(UTF_8));
     }
 
     private static Map<String, List<String>> readHeaders(HttpServletRequest request) {

@@ -54,9 +54,8 @@ class ReplayController {
     @PostMapping("/rejections/{id}/replay")
     ResponseEntity<Object> replayRejection(
             @PathVariable UUID id, @RequestBody(required = false) @Nullable ActionRequest request) {
-        ResponseEntity<Object> response = DeliveryResponseFactory.respond(
-                        replayer.replay(id, operator(request), reason(request)))
-                .toEntity();
+        ResponseEntity<Object> response =
+                DeliveryResponseFactory.respond(replayer.replay(id, operator(request), reason(request)));
         if (response.getBody() instanceof ProblemDetail problem && !namesRejection(problem)) {
             problem.setProperty("rejection", Links.to(Replayer.path(id)));
         }
@@ -79,8 +78,7 @@ class ReplayController {
     @ApiResponse(responseCode = "201", ref = "Recorded")
     @PostMapping("/rejections/{id}/record-as-new")
     ResponseEntity<Object> recordRejectionAsNew(@PathVariable UUID id, @RequestBody ActionRequest request) {
-        return DeliveryResponseFactory.respond(replayer.recordAsNew(id, operator(request), requireReason(request)))
-                .toEntity();
+        return DeliveryResponseFactory.respond(replayer.recordAsNew(id, operator(request), requireReason(request)));
     }
 
     private static String requireReason(ActionRequest request) {

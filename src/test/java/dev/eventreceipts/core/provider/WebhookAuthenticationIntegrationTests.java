@@ -254,6 +254,14 @@ class WebhookAuthenticationIntegrationTests extends AbstractWebhookIntegrationTe
     }
 
     @Test
+    void problemDetailsDoNotRepeatTheTokenInTheAddress() {
+        Response rejected = post("/events?access_token=shop-token", "{}");
+
+        assertThat(rejected.at("/state")).isEqualTo("rejected");
+        assertThat(rejected.text()).doesNotContain("shop-token");
+    }
+
+    @Test
     void azureValidatesAndDeliversWithATokenInTheAddress() {
         String path = "/events?access_token=shop-token";
         ReceiverClient azure = running.client();

@@ -1,7 +1,6 @@
 package dev.eventreceipts.inbound.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
@@ -37,7 +36,6 @@ import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.mock.web.DelegatingServletInputStream;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
-import tools.jackson.databind.json.JsonMapper;
 
 /** A request is concurrent with another one if it is made while the other one waits for a byte, or is verified. */
 class BodyReaderTests {
@@ -134,15 +132,7 @@ class BodyReaderTests {
                 return clock.instant();
             }
         };
-        var controller = new WebhookController(
-                producers,
-                authentication,
-                null,
-                bodies,
-                null,
-                monitor,
-                clock,
-                new ResponseFormat(JsonMapper.shared(), false));
+        var controller = new WebhookController(producers, authentication, null, bodies, null, monitor, clock);
         byte[] braces = new byte[16_000];
         Arrays.fill(braces, (byte) '{');
         MockHttpServletRequest ping = request(braces, false, remaining -> {});
@@ -152,9 +142,8 @@ class BodyReaderTests {
         try (Body verified = bodies.readWebhook(request(braces, false, remaining -> {}), GITHUB)) {
             verified.admit();
 
-            var response = new MockHttpServletResponse();
-            assertThatNoException().isThrownBy(() -> controller.receiveWebhook("slack", null, ping, response));
-            assertThat(response.getStatus()).isEqualTo(200);
+            var response = controller.receiveWebhook("slack", null, ping, new MockHttpServletResponse());
+            assertThat(response.getStatusCode().value()).isEqualTo(200);
         }
     }
 

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 
 /** What producers get for a delivery, on both databases. */
@@ -197,6 +198,25 @@ class DeliveryIntegrationTests {
                     "[" + event(ReceiverClient.newId(), 1) + "," + event(ReceiverClient.newId(), 3) + "]");
             assertThat(partlyRejected.status()).isEqualTo(207);
             assertThat(partlyRejected.at("/items/1/reason")).isEqualTo("schema-version-not-accepted");
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"text/html", "application/xml", "application/cloudevents+json", "not a media type"})
+        void responseIsTheSameForAnyAccept(String accept) {
+            Map<String, String> headers = ReceiverClient.headers(ReceiverClient.newId());
+            headers.put("Accept", accept);
+
+            Response rejected = receiver.post("/events", headers, ReceiverClient.data(3, "paid"));
+            Response first = receiver.post("/events", headers, ReceiverClient.data(1, "paid"));
+            headers.put("Prefer", "return=minimal");
+            Response duplicate = receiver.post("/events", headers, ReceiverClient.data(1, "paid"));
+
+            assertThat(rejected.status()).isEqualTo(422);
+            assertThat(rejected.headers()).containsEntry("Content-Type", "application/problem+json");
+            assertThat(first.line()).isEqualTo("201 effect-recorded");
+            assertThat(first.headers()).containsEntry("Content-Type", "application/json");
+            assertThat(duplicate.status()).isEqualTo(204);
+            assertThat(duplicate.headers()).doesNotContainKey("Content-Type");
         }
 
         @Test

@@ -24,7 +24,7 @@ class DeliveryResponseFactoryTests {
 
         var response = DeliveryResponseFactory.respond(DeliveryService.Result.ofSingleEvent(result));
 
-        assertThat(response.status())
+        assertThat(response.getStatusCode().value())
                 .isBetween(400, 422)
                 .isEqualTo(ProblemType.valueOf(reason.name()).status());
     }
