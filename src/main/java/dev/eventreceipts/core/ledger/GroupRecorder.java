@@ -61,7 +61,7 @@ final class GroupRecorder {
      * @return the inserted receipts
      */
     KnownReceipts insertReceipts(List<? extends Candidate> group) {
-        group.forEach(inserter::timeOf); // Assigns the times in the order of arrival.
+        inserter.assignTimesInOrder(group);
         List<Candidate.Valid> events = validAmong(group);
         List<UUID> tombstoneIds = group.stream()
                 .flatMap(candidate -> candidate.tombstoneIds().stream())

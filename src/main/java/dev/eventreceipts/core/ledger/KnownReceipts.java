@@ -90,18 +90,19 @@ final class KnownReceipts {
         return ids.isEmpty();
     }
 
-    boolean exists(UUID receiptId) {
+    /** Whether a receipt has this id, even one that no event of the group matches. */
+    boolean isIdTaken(UUID receiptId) {
         return ids.contains(receiptId);
     }
 
     /** Those of the ids for which no receipt is known to exist. */
     List<UUID> missingAmong(Set<UUID> receiptIds) {
-        return receiptIds.stream().filter(id -> !exists(id)).toList();
+        return receiptIds.stream().filter(id -> !isIdTaken(id)).toList();
     }
 
     /** Returns the receipt with this id; null if there is none, or if no event of the group matches it. */
     @Nullable
-    KnownReceipt get(UUID receiptId) {
+    KnownReceipt getIfMatched(UUID receiptId) {
         return receipts.get(receiptId);
     }
 

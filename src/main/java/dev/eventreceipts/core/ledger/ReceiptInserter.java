@@ -37,7 +37,7 @@ final class ReceiptInserter {
     /** By receipt id. */
     private final Map<UUID, Inserted> inserted = new HashMap<>();
 
-    /** The time that {@link #timeOf} has assigned to each candidate. */
+    /** The time that {@link #assignTimesInOrder} has assigned to each candidate. */
     private final Map<UUID, Instant> times = new HashMap<>();
 
     /** @param kind under which the traffic statistics count the receipt */
@@ -51,14 +51,24 @@ final class ReceiptInserter {
     }
 
     /**
-     * The time of a candidate's event row, receipts and rejections. Each new candidate gets a later one, because
-     * replays and exports read all three by time, and must preserve the order of a batch or a partition.
+     * Gives each candidate a later time than the one before, because replays and exports read events, receipts and
+     * rejections by time, and must preserve the order of a batch or a partition. A candidate keeps its first time.
      */
+    void assignTimesInOrder(List<? extends Candidate> candidates) {
+        for (Candidate candidate : candidates) {
+            times.putIfAbsent(keyOf(candidate), now.plus(RecordedEvent.SPACING.multipliedBy(times.size())));
+        }
+    }
+
+    /** The time of a candidate's event row, receipts and rejections, from {@link #assignTimesInOrder}. */
     Instant timeOf(Candidate candidate) {
-        UUID id = candidate instanceof Candidate.Valid valid
+        return Objects.requireNonNull(times.get(keyOf(candidate)));
+    }
+
+    private static UUID keyOf(Candidate candidate) {
+        return candidate instanceof Candidate.Valid valid
                 ? valid.contentId()
                 : ((Candidate.Invalid) candidate).rejectionId();
-        return times.computeIfAbsent(id, key -> now.plus(RecordedEvent.SPACING.multipliedBy(times.size())));
     }
 
     /**
@@ -74,7 +84,7 @@ final class ReceiptInserter {
             UUID eventKey = eventKeys.apply(candidate);
             for (Verdict.Accepted verdict : candidate.acceptances()) {
                 UUID receiptId = candidate.receiptId(verdict);
-                if (!known.exists(receiptId) && !known.isErased(candidate)) {
+                if (!known.isIdTaken(receiptId) && !known.isErased(candidate)) {
                     proposed.putIfAbsent(
                             receiptId,
                             new NewReceipt(

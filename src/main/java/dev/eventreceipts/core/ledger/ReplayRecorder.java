@@ -33,7 +33,7 @@ final class ReplayRecorder {
 
     /** Records the missing receipts of stored events. The caller adds the outbox messages and stores the rejections. */
     List<RecordingResult> recordReplay(List<Candidate.Valid> events) {
-        events.forEach(inserter::timeOf); // Assigns the times in the order of the events.
+        inserter.assignTimesInOrder(events);
         if (!withConsumers(events).isEmpty()) {
             receiptTable.pauseRetention(writer);
         }
@@ -55,6 +55,7 @@ final class ReplayRecorder {
      * receipt is already in the database.
      */
     List<RecordingResult> dryRun(List<Candidate.Valid> events) {
+        inserter.assignTimesInOrder(events);
         KnownReceipts known = findExisting(events);
         Map<UUID, NewReceipt> missing = proposeMissing(events, known);
         missing.putAll(proposeReplacements(events, known));
@@ -109,7 +110,7 @@ final class ReplayRecorder {
         Map<UUID, NewReceipt> proposed = new HashMap<>();
         for (Candidate.Valid candidate : events) {
             for (Verdict.Accepted verdict : candidate.acceptances()) {
-                KnownReceipt old = known.get(candidate.receiptId(verdict));
+                KnownReceipt old = known.getIfMatched(candidate.receiptId(verdict));
                 if (old == null || known.isErased(candidate)) {
                     continue;
                 }
@@ -142,7 +143,7 @@ final class ReplayRecorder {
         Map<UUID, ReceiptKind> actualKinds = new HashMap<>();
         for (Filtered filtered : locked) {
             NewReceipt receipt = Objects.requireNonNull(proposed.get(filtered.id()));
-            KnownReceipt old = Objects.requireNonNull(known.get(filtered.id()));
+            KnownReceipt old = Objects.requireNonNull(known.getIfMatched(filtered.id()));
             if (old.dataRemoved()) { // The outbox message needs the data. The replayed rejection still has it.
                 receiptTable.restoreData(writer, receipt, now);
             }

@@ -91,7 +91,7 @@ final class ResultResolver {
         List<Entry> entries = new ArrayList<>();
         List<RejectionDetails> rejections = new ArrayList<>();
         for (Verdict verdict : candidate.verdicts()) {
-            KnownReceipt receipt = known.get(candidate.receiptId(verdict));
+            KnownReceipt receipt = known.getIfMatched(candidate.receiptId(verdict));
             if (receipt != null && isFirstDelivery(candidate, receipt)) {
                 entries.add(Entry.ofFirstDelivery(receipt.view()));
             } else if (receipt != null && countsAsDuplicate(candidate, receipt, verdict)) {

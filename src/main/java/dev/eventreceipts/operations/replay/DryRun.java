@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,22 +56,22 @@ public final class DryRun {
     /**
      * @param ledgerResults the ledger's result for each valid event
      * @param recordings of the input's events, by {@link Ids#lowest(UUID)}
-     * @param findStored tells which of the given rejections are already stored, as open or dismissed
+     * @param otherRejections see {@link #otherRejections}
      */
     DryRun(
             StoredInput input,
             List<RecordingResult> ledgerResults,
             Map<UUID, List<Recording>> recordings,
-            Function<List<NewRejection>, Set<UUID>> findStored) {
+            Set<UUID> otherRejections) {
         this.input = input;
         this.rejection = input.rejection();
         this.ledgerResults = ledgerResults;
         this.recordings = recordings;
+        this.otherRejections = otherRejections;
         boolean isWebhook = input.validEvents().stream().anyMatch(event -> event.provider() != null);
         ledgerResults.forEach(result -> results.add(isWebhook ? result : withoutCorrectedRejections(result)));
         this.areInvalidEventsCorrected =
                 input.invalidEvents().stream().allMatch(event -> addCorrections(event, rejection.consumer()));
-        this.otherRejections = findStored.apply(rejectedByOthers());
     }
 
     /** For each rejection that is resolvable, the receipts that resolve it. */
@@ -82,9 +81,9 @@ public final class DryRun {
                 .collect(Collectors.toMap(run -> run.rejection, DryRun::receipts));
     }
 
-    /** This dry run after the rejections of other consumers have been stored. It does not read the ledger again. */
-    DryRun withOtherRejections(Function<List<NewRejection>, Set<UUID>> findStored) {
-        return new DryRun(input, ledgerResults, recordings, findStored);
+    /** Returns a copy that knows these of the {@link #rejectedByOthers} to be stored. */
+    DryRun withOtherRejections(Set<UUID> stored) {
+        return new DryRun(input, ledgerResults, recordings, stored);
     }
 
     /**

@@ -122,9 +122,14 @@ public class DryRunService {
                     .map(candidate -> results.next())
                     .toList();
 
-            runs.add(new DryRun(input, own, recordings, rejectionStore::findUnresolved));
+            runs.add(findStoredRejections(new DryRun(input, own, recordings, Set.of())));
         }
         return runs;
+    }
+
+    /** Returns the same dry run, which now knows which rejections of other consumers are already stored. */
+    DryRun findStoredRejections(DryRun run) {
+        return run.withOtherRejections(rejectionStore.findUnresolved(run.rejectedByOthers()));
     }
 
     private StoredInput read(Rejection rejection, Contracts snapshot, Function<ValidEvent, List<Verdict>> verdicts) {
