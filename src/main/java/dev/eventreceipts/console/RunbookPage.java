@@ -42,6 +42,9 @@ class RunbookPage implements WebMvcConfigurer {
             String name = block.substring(3);
             return "<h2 id=\"%s\">%s</h2>".formatted(name.toLowerCase(Locale.ROOT), name);
         }
+        if (block.startsWith("1. ")) {
+            return "<ol class=\"numbered\">" + block.replaceAll("(?m)^\\d+\\. ", "<li>") + "</ol>";
+        }
         return block.startsWith("- ") ? "<ul>" + block.replaceAll("(?m)^- ", "<li>") + "</ul>" : "<p>" + block + "</p>";
     }
 }

@@ -70,8 +70,14 @@ class RunbooksIntegrationTests {
     }
 
     @Test
+    void runbookHasTheStepsAfterAChangedId() {
+        assertThat(findRunbook("target-unreachable"))
+                .containsSubsequence("<ol", "<li>Pause both ids", "<li>Treat the new id as removed", "</ol>");
+    }
+
+    @Test
     void pageHasNoUnrenderedMarkdown() {
-        assertThat(page).contains("<li>", "<code>").doesNotContain("`", "*", "](", "# ", "\n- ", "\n|");
+        assertThat(page).contains("<li>", "<code>").doesNotContain("`", "*", "](", "# ", "\n- ", "\n|", "\n2. ");
     }
 
     @Test

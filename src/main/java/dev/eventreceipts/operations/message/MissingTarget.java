@@ -19,18 +19,11 @@ public record MissingTarget(
     /** The cause of the incident about a missing target. It is stored. */
     public static final String INCIDENT_CAUSE = "missing";
 
-    /**
-     * The advice for a removed contract. The dismissal follows the replay, because the new id may have delivered events
-     * that are newer than its oldest undelivered one.
-     */
     private static final String AFTER_REMOVAL = """
             If you have changed the id by mistake, do not dismiss all events, because the new id lacks the earlier \
-            ones. Instead: (1) Pause both ids, decide about uncertain events, and change the id back. (2) If %1$s has \
-            ended by then, do not replay the whole missing period. Replay it only from the arrival of the new id's \
-            oldest undelivered event (failed ones too), if there is one, and let the replay finish. (3) Dismiss those \
-            events of %1$s whose page shows that the new id has delivered them. (4) Resume %1$s, and retry its failed \
-            events. (5) Treat the new id as removed on purpose. If you have removed %1$s by mistake, restore its file, \
-            listener or setting. All waiting events are then sent, even those that another id has handled""";
+            ones. The runbook target-unreachable says how to change the id back. If you have removed %s by mistake, \
+            restore its file, listener or setting. All waiting events are then sent, even those that another id has \
+            handled""";
 
     String cause() {
         if (removal != null) {
