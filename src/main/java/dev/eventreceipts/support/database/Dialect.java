@@ -82,7 +82,12 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
      * Searches need this. After five executions, PostgreSQL may otherwise switch to a generic plan, which assumes that
      * a filter or a period matches few rows, and then reads a whole backlog for every few rows that it returns.
      */
-    void useCustomPlans(JdbcTemplate jdbc);
+    void useCustomPlans(Pipeline pipeline);
+
+    /** Calls {@link #useCustomPlans(Pipeline)} in a round trip of its own. */
+    default void useCustomPlans(JdbcTemplate jdbc) {
+        Pipeline.run(this, jdbc, this::useCustomPlans);
+    }
 
     /** Runs queries on one snapshot, in the current transaction. That transaction must not have run a query yet. */
     <T> T inSnapshot(JdbcTemplate jdbc, Supplier<T> queries);

@@ -114,7 +114,7 @@ final class H2Dialect implements Dialect {
 
     /** Does nothing, because H2 has no such setting. */
     @Override
-    public void useCustomPlans(JdbcTemplate jdbc) {}
+    public void useCustomPlans(Pipeline pipeline) {}
 
     /** H2 sets the isolation level only for a whole session, so the previous level is restored. */
     @Override

@@ -229,8 +229,8 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     }
 
     @Override
-    public void useCustomPlans(JdbcTemplate jdbc) {
-        jdbc.execute("set local plan_cache_mode = force_custom_plan");
+    public void useCustomPlans(Pipeline pipeline) {
+        pipeline.execute("set local plan_cache_mode = force_custom_plan");
     }
 
     @Override

@@ -29,10 +29,12 @@ final class TransactionSettings extends HibernateJpaDialect {
         Object transaction = super.beginTransaction(entityManager, definition);
         entityManager.unwrap(Session.class).doWork(connection -> {
             var jdbc = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
-            dialect.beginOwnTransaction(jdbc, Database.MAX_IDLE_TIME);
-            if (definition.isReadOnly()) {
-                dialect.useCustomPlans(jdbc);
-            }
+            Pipeline.run(dialect, jdbc, pipeline -> {
+                dialect.beginOwnTransaction(pipeline, Database.MAX_IDLE_TIME);
+                if (definition.isReadOnly()) {
+                    dialect.useCustomPlans(pipeline);
+                }
+            });
         });
         return transaction;
     }
