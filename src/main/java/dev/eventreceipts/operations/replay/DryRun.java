@@ -56,7 +56,7 @@ public final class DryRun {
     /**
      * @param ledgerResults the ledger's result for each valid event
      * @param recordings of the input's events, by {@link Ids#lowest(UUID)}
-     * @param otherRejections see {@link #otherRejections}
+     * @param otherRejections the ids of the stored rejections of other consumers; empty until they are looked up
      */
     DryRun(
             StoredInput input,

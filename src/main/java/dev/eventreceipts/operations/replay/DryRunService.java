@@ -122,13 +122,13 @@ public class DryRunService {
                     .map(candidate -> results.next())
                     .toList();
 
-            runs.add(findStoredRejections(new DryRun(input, own, recordings, Set.of())));
+            runs.add(withStoredRejections(new DryRun(input, own, recordings, Set.of())));
         }
         return runs;
     }
 
-    /** Returns the same dry run, which now knows which rejections of other consumers are already stored. */
-    DryRun findStoredRejections(DryRun run) {
+    /** Looks up which of a dry run's rejections by other consumers are stored, and returns a copy that knows them. */
+    DryRun withStoredRejections(DryRun run) {
         return run.withOtherRejections(rejectionStore.findUnresolved(run.rejectedByOthers()));
     }
 

@@ -120,6 +120,14 @@ class ProviderDefinitionTests {
                 .withMessageStartingWith("secrets " + message);
     }
 
+    @Test
+    void answerWithAnUnknownCharsetIsRejected() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(
+                        () -> new ProviderDefinition.Answer(Template.valueOf(""), "ok", "text/plain; charset=bogus"))
+                .withMessageContaining("bogus");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             supabase  | made-up-secret   | bearer made-up-secret          | true
