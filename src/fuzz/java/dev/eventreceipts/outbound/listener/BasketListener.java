@@ -3,6 +3,7 @@ package dev.eventreceipts.outbound.listener;
 import dev.eventreceipts.At;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractPart;
+import dev.eventreceipts.core.contract.Field;
 import dev.eventreceipts.core.provider.PayloadStyle;
 import dev.eventreceipts.support.host.Host;
 import java.util.List;
@@ -29,7 +30,8 @@ public final class BasketListener {
         var application = new GenericApplicationContext();
         application.refresh();
         var binding = new JacksonBinding("baskets", Basket.class, PayloadStyle.PLAIN, new Host(application));
-        var part = new ContractPart(List.of("basket"), List.of(), List.of(), binding.fields(List.of()), binding, false);
+        List<Field> fields = binding.fields(List.of(), List.of(), "");
+        var part = new ContractPart(List.of("basket"), List.of(), List.of(), fields, binding, false);
         return new ConsumerContract("baskets", List.of(), 1, null, null, List.of(part));
     }
 }
