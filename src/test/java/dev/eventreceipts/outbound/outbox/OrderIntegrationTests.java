@@ -710,7 +710,8 @@ class OrderIntegrationTests {
                         SqlValues.timestamp(SECOND_ZERO));
                 running.bean(MessageUpdater.class).resend(List.of(resent));
                 jdbc.update(
-                        "update event_receipts_outbox set check_at = check_at + interval '1' hour where receipt = ?",
+                        "update event_receipts_outbox set check_at = ? where receipt = ?",
+                        SqlValues.timestamp(Instant.now().plus(Duration.ofDays(1))),
                         resent);
 
                 advance("overlap");
