@@ -51,8 +51,11 @@ final class Model {
         }
     }
 
-    /** An event's type, and the values that a contract reads from the event, by the names of their fields. */
-    private record Fingerprint(String type, Map<String, Object> values) {}
+    /**
+     * An event's type, and the values that a contract reads from the event: by the names of their fields, or by their
+     * places if the event is filtered.
+     */
+    private record Fingerprint(String type, boolean isFiltered, Map<String, Object> values) {}
 
     /** One event for one consumer. */
     record Debt(String id, String consumer) {}
@@ -69,7 +72,7 @@ final class Model {
     private final Map<Debt, Event> receipts = new HashMap<>();
     private final Set<Debt> filtered = new HashSet<>();
 
-    /** Computed with the contract that was active when the consumer read the event. A filtered event has none. */
+    /** Computed with the contract that was active when the consumer recorded the event. */
     private final Map<Debt, Fingerprint> fingerprints = new HashMap<>();
 
     /** The deliveries since the last check that a consumer has not accepted. A receipt with that id is not enough. */
@@ -129,9 +132,7 @@ final class Model {
             }
             return 201;
         }
-        boolean hasEqualFingerprint =
-                !filters(consumer, event) && computeFingerprint(consumer, event).equals(fingerprints.get(debt));
-        return hasEqualFingerprint ? 200 : 409;
+        return computeFingerprint(consumer, event).equals(fingerprints.get(debt)) ? 200 : 409;
     }
 
     private void record(Debt debt, Event event) {
@@ -139,18 +140,18 @@ final class Model {
         storedWithData.add(event);
         if (filters(debt.consumer, event)) {
             filtered.add(debt);
-        } else {
-            fingerprints.put(debt, computeFingerprint(debt.consumer, event));
         }
+        fingerprints.put(debt, computeFingerprint(debt.consumer, event));
     }
 
     private Fingerprint computeFingerprint(String consumer, Event event) {
         Map<String, Object> values = new HashMap<>(Map.of("status", event.status));
         String amountField = contracts.get(consumer).amountField;
+        boolean isFiltered = filters(consumer, event);
         if (amountField != null) {
-            values.put(amountField, event.amount);
+            values.put(isFiltered ? "/amount" : amountField, event.amount);
         }
-        return new Fingerprint(event.type, values);
+        return new Fingerprint(event.type, isFiltered, values);
     }
 
     /** The recorded events that a consumer has read and would read again, in the same order in each run. */

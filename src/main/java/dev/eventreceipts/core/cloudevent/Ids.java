@@ -189,6 +189,17 @@ public final class Ids {
     }
 
     /**
+     * A hash of a filtered event's source, id, type and subject, and of the values that a consumer reads or filters by.
+     * It differs from both other fingerprints, because only its parts begin with bytes.
+     *
+     * @param values for a missing node, the event's raw bytes are hashed instead
+     */
+    public static long fingerprintOfFiltered(ValidEvent event, JsonNode values, boolean isWholeData) {
+        byte[] marker = {(byte) (isWholeData ? 1 : 0)};
+        return contentHash(id(event.source(), event.id(), parts -> addValues(event, values, parts.bytes(marker))));
+    }
+
+    /**
      * The primary key of an event's row. Unlike the other ids of this class, its first half is the time in
      * microseconds, so that new rows are adjacent in the index, and so are the old rows that retention deletes. Unlike
      * a sequence, it is known before the transaction.

@@ -37,6 +37,11 @@ public interface Binding {
         return false;
     }
 
+    /** Whether the record may read places of the data that lie in none of the contract's fields. */
+    default boolean readsOutsideFields() {
+        return false;
+    }
+
     /** A value, and its location in the data. */
     record Found(JsonNode value, JsonPointer place) {}
 

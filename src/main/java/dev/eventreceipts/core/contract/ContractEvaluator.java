@@ -8,7 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
+import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Gives one consumer's {@link Verdict} on one event.
@@ -84,7 +88,7 @@ final class ContractEvaluator {
             if (result.filters()) {
                 return accepted.contradicts(event.dataschema())
                         ? reject(accepted.dataschemaMismatch(contract.id()))
-                        : Verdict.Accepted.filtered(contract, numberOf(accepted), condition);
+                        : Verdict.Accepted.filtered(contract, numberOf(accepted), condition, rawValues(accepted, data));
             }
             if (result.violation() != null) {
                 ofConditions.add(result.violation());
@@ -94,6 +98,39 @@ final class ContractEvaluator {
             return reject(incompatibility);
         }
         return newProjection(accepted, data).build(event, ofConditions);
+    }
+
+    /**
+     * Collects what the consumer reads or filters by in a filtered event, without converting or validating it, and
+     * without running a listener's code. Each place has a list with its value, or an empty list if the value is absent.
+     *
+     * @return null if the places are unknown, for example because the data is not JSON
+     */
+    private Verdict.@Nullable ReadValues rawValues(AcceptedVersion accepted, JsonNode data) {
+        if (part.readsWholeData()) {
+            return new Verdict.ReadValues(data, true);
+        }
+        if (part.binding() != null && part.binding().readsOutsideFields()) {
+            return null;
+        }
+        ObjectNode values = JsonNodeFactory.instance.objectNode();
+        List<JsonPointer> places = new ArrayList<>();
+        part.reads().forEach(field -> places.addAll(accepted.placesOf(field)));
+        for (Condition condition : part.when()) {
+            if (!condition.readsData()) {
+                values.put(condition.place(), event.attribute(condition.place()));
+            } else if (part.fieldOf(condition) == null) {
+                places.add(JsonPointer.compile(condition.place()));
+            }
+        }
+        for (JsonPointer place : places) {
+            if (DataForm.unmetNeed(event, data, place) != null) {
+                return null;
+            }
+            ArrayNode found = values.putArray(place.toString());
+            data.at(place).asOptional().ifPresent(found::add);
+        }
+        return new Verdict.ReadValues(values, false);
     }
 
     @Nullable

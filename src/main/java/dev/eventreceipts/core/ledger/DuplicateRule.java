@@ -8,6 +8,7 @@ import dev.eventreceipts.core.provider.ProviderDefinition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  *       retry whatever has happened to the contract.
  *   <li>The <em>fingerprint</em> leaves out what may change in a retry: the values that the consumer does not read, or
  *       for a webhook the members that the provider's definition lists. A provider's ids are not always unique, so the
- *       rest of a webhook counts even if no consumer reads it.
+ *       rest of a webhook counts even if no consumer reads it. A filtered event's fingerprint also covers the values
+ *       that the consumer filters by, and never equals an unfiltered event's.
  * </ul>
  */
 final class DuplicateRule {
@@ -32,8 +34,7 @@ final class DuplicateRule {
      * The hashes of one event that leave out what may change in a retry; see {@link DuplicateRule}.
      *
      * @param ofWebhook the same for all consumers; null unless the event is a provider's webhook
-     * @param byConsumer for any other event, the fingerprint for each consumer that accepts the event and whose
-     *     {@code when} condition it meets
+     * @param byConsumer for any other event, the fingerprint for each consumer that accepts or filters the event
      */
     record Fingerprints(@Nullable Long ofWebhook, Map<String, Long> byConsumer) {
 
@@ -56,14 +57,20 @@ final class DuplicateRule {
         Map<String, Long> byConsumer = new HashMap<>();
         for (Verdict verdict : verdicts) {
             if (verdict instanceof Verdict.Accepted accepted && accepted.readValues() != null) {
-                Verdict.ReadValues read = accepted.readValues();
-                long fingerprint = read.isWholeData()
-                        ? Ids.fingerprintOfData(event, contentId, read.values())
-                        : Ids.fingerprintOfProjection(event, read.values());
-                byConsumer.put(accepted.consumer(), fingerprint);
+                byConsumer.put(accepted.consumer(), computeFingerprint(event, contentId, accepted));
             }
         }
         return new Fingerprints(null, byConsumer);
+    }
+
+    private static long computeFingerprint(ValidEvent event, UUID contentId, Verdict.Accepted verdict) {
+        Verdict.ReadValues read = Objects.requireNonNull(verdict.readValues());
+        if (verdict.isFiltered()) {
+            return Ids.fingerprintOfFiltered(event, read.values(), read.isWholeData());
+        }
+        return read.isWholeData()
+                ? Ids.fingerprintOfData(event, contentId, read.values())
+                : Ids.fingerprintOfProjection(event, read.values());
     }
 
     static boolean isDuplicate(Candidate.Valid candidate, KnownReceipt receipt) {

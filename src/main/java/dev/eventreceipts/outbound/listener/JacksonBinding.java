@@ -48,6 +48,9 @@ final class JacksonBinding implements Binding {
     /** Whether the parameter has subtypes, each of which may have only some of the {@link #ownProperties}. */
     private final boolean isPolymorphic;
 
+    /** Whether a nested record has an {@code @At}, whose pointer starts at the root of the event's data. */
+    private final boolean hasNestedAt;
+
     /** The Java names of all declared properties, by JSON name. A violation quotes only declared names. */
     private final Map<String, String> javaNamesByJsonName = new HashMap<>();
 
@@ -64,6 +67,9 @@ final class JacksonBinding implements Binding {
         this.reader = mapper.readerFor(type);
         this.ownProperties = shapes.propertiesOf(type.getRawClass()).toList();
         this.isPolymorphic = shapes.isPolymorphic(type);
+        this.hasNestedAt =
+                shapes.propertiesOf(Object.class).filter(Property::hasAt).count()
+                        > ownProperties.stream().filter(Property::hasAt).count();
         shapes.propertiesOf(Object.class)
                 .forEach(each -> javaNamesByJsonName.putIfAbsent(each.jsonName(), each.name()));
     }
@@ -116,6 +122,11 @@ final class JacksonBinding implements Binding {
     @Override
     public boolean isComponent(String field) {
         return shape.findProperty(property -> property.name().equals(field)).isPresent();
+    }
+
+    @Override
+    public boolean readsOutsideFields() {
+        return hasNestedAt;
     }
 
     @Override

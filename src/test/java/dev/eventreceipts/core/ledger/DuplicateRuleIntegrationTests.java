@@ -8,12 +8,14 @@ import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.RunningReceiver;
+import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a second delivery of an id gets, also after the contract or the settings have changed. */
 class DuplicateRuleIntegrationTests {
@@ -27,7 +29,7 @@ class DuplicateRuleIntegrationTests {
 
     @BeforeAll
     static void start() {
-        writeContract("");
+        writeContract("", "");
         running = RunningReceiver.start(DATABASE, "--event-receipts.contracts=" + CONTRACTS.path());
     }
 
@@ -61,6 +63,50 @@ class DuplicateRuleIntegrationTests {
         assertThat(running.client().items("/receipts", id)).hasSize(1);
     }
 
+    /** The first event is filtered. {@code none} is a field that it lacks, as filtered events often do. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            sku        | /sku=b       | {'sku':'a','amount':10,'attempt':2}             | 200
+            sku none   | /amount=1    | {'sku':'a','amount':1e1}                        | 200
+            sku        | subject=none | {'sku':'a'}                                     | 200
+            sku        | /sku=b       | {'sku':'c','amount':10,'attempt':1}             | 409
+            sku amount | /sku=b       | {'sku':'a','amount':11,'attempt':1}             | 409
+            sku        | /amount=1    | {'sku':'a','amount':11,'attempt':1}             | 409
+            sku none   | /sku=b       | {'sku':'a','amount':10,'attempt':1,'none':null} | 409
+            ``         | /sku=b       | {'sku':'a','amount':10,'attempt':2}             | 409
+            """)
+    void retryOfAFilteredEventIsComparedByWhatIsReadOrFilteredBy(String fields, String when, String data, int status) {
+        read(fields, when);
+        assertThat(send(FIRST, "urn:first").at("/receipts/0/outcome")).isEqualTo("filtered");
+
+        assertThat(send(data, "urn:first").status()).isEqualTo(status);
+        assertThat(running.client().items("/rejections", id)).hasSize(status == 200 ? 0 : 1);
+    }
+
+    /** Otherwise, an event that the consumer now wants would be dropped as the duplicate of a filtered one. */
+    @ParameterizedTest
+    @ValueSource(strings = {"sku", ""})
+    void filteredEventNeverHasTheFingerprintOfAnUnfilteredOne(String fields) {
+        read(fields, "/sku=b");
+        running.client().binary(id, "{\"sku\":\"a\"}");
+        read(fields, "/sku=a");
+
+        Map<String, String> headers = new HashMap<>(EventBuilder.order().id(id).headers());
+        headers.put("ce-schemaversion", "1");
+
+        assertThat(running.client().post("/events", headers, "{\"sku\":\"a\"}").status())
+                .isEqualTo(409);
+    }
+
+    @Test
+    void filteredDataInWhichNoFieldCanBeFoundIsComparedAsAWhole() {
+        read("sku", "subject=none");
+        assertThat(send("'sku=a'", "urn:first").status()).isEqualTo(201);
+
+        assertThat(send("'sku=a'", "urn:first").status()).isEqualTo(200);
+        assertThat(send("'sku=b'", "urn:first").status()).isEqualTo(409);
+    }
+
     @Test
     void sameWholeDataIsADuplicateWhateverItsDataschema() {
         read("");
@@ -92,14 +138,18 @@ class DuplicateRuleIntegrationTests {
     }
 
     private static void read(String fields) {
-        writeContract(fields);
+        read(fields, "");
+    }
+
+    private static void read(String fields, String when) {
+        writeContract(fields, when);
         ContractDirectory.reload(running.bean(ContractRegistry.class));
     }
 
-    private static void writeContract(String fields) {
+    private static void writeContract(String fields, String when) {
         String reads = fields.replaceAll("(\\S+)", "{field:$1,type:any},")
                 .replace("=", ",pointer:")
                 .replace(":", ": ");
-        CONTRACTS.write("orders", "{ id: orders, types: ['*'], reads: [%s] }".formatted(reads));
+        CONTRACTS.write("orders", "{ id: orders, types: ['*'], when: [%s], reads: [%s] }".formatted(when, reads));
     }
 }

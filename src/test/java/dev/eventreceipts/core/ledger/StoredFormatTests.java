@@ -112,6 +112,9 @@ class StoredFormatTests {
 
         pin(candidate(event(DATA), reads, null).fingerprints().of("orders"), "-8545065579488375263");
         pin(candidate(event(DATA), "", null).fingerprints().of("orders"), "-6750204935979337097");
+        String when = "when: [/paid=false, subject=order-*]\n";
+        pin(candidate(event(DATA), when + reads, null).fingerprints().of("orders"), "-5168842945159428745");
+        pin(candidate(event(DATA), when, null).fingerprints().of("orders"), "-7321828400649753669");
         pin(
                 candidate(event(DATA, "ce-schemaversion: 1"), "", null)
                         .fingerprints()
@@ -202,7 +205,7 @@ class StoredFormatTests {
     /** Comments count too. Until 1.0.0 is published, edit V1 and V2, and renew their checksums here. */
     @Test
     void checksumsOfMigrationsAreUnchanged() {
-        pin(checksums("migration"), "[1239858354]");
+        pin(checksums("migration"), "[842450043]");
         pin(checksums("postgresql"), "[-925131425]");
         pin(checksums("h2"), "[-2082670334]");
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import dev.eventreceipts.At;
 import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.WebhookListener;
@@ -127,6 +128,49 @@ class SeveralMethodsTests {
                     : accepted.key().value() + " " + accepted.readValues().values();
         }
         return ((Verdict.Rejected) verdict).violations().get(0).detail();
+    }
+
+    record Checked(String sku) {
+        Checked {
+            throw new AssertionError("No code of a listener runs for a filtered event");
+        }
+    }
+
+    record Line(@At("/currency") String currency) {}
+
+    record Priced(List<Line> lines) {}
+
+    static class Filtering {
+        @WebhookListener(
+                id = "stock",
+                type = "counted",
+                when = {"/test=false", "subject?!=a"})
+        void on(Checked counted) {}
+
+        @WebhookListener(id = "stock", type = "priced", when = "/test=false")
+        void on(Priced priced) {}
+    }
+
+    @Test
+    void filteredEventHasTheSameRawValuesWithAndWithoutTheListenersCode() {
+        Declaration declaration = findOnly(new Filtering()).declaration();
+
+        for (ConsumerContract contract :
+                List.of(declaration.contract(), ContractYaml.readListener(declaration.text()))) {
+            var verdict = (Verdict.Accepted) contract.verdict(event("counted", "{'sku':7,'test':true,'attempt':1}"));
+
+            assertThat(verdict.readValues().values().propertyNames())
+                    .containsExactlyInAnyOrder("/sku", "/test", "subject");
+        }
+    }
+
+    @Test
+    void filteredEventHasNoRawValuesIfANestedRecordReadsOutsideTheFields() {
+        ConsumerContract contract = findOnly(new Filtering()).declaration().contract();
+
+        var verdict = (Verdict.Accepted) contract.verdict(event("priced", "{'lines':[{}],'currency':'a','test':true}"));
+
+        assertThat(verdict.readValues()).isNull();
     }
 
     static class WithDataschemas {
