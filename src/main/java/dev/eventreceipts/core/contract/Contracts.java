@@ -2,13 +2,22 @@ package dev.eventreceipts.core.contract;
 
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** One snapshot of all consumer contracts. A delivery, or a page of a replay, uses one snapshot throughout. */
 public record Contracts(List<ConsumerContract> all) {
+
+    private static final String SHARED_TARGET = "The consumers %s and %s subscribe to the same events, so their target"
+            + " %s may get those events twice, with different idempotency keys. If one replaces the other, pause the"
+            + " old one, and give all instances the same contract files.";
+
+    /** A checked archive with 2,000 copies of a contract has two million pairs. */
+    private static final int MAX_WARNINGS = 20;
 
     public Contracts {
         all = List.copyOf(all);
@@ -70,6 +79,31 @@ public record Contracts(List<ConsumerContract> all) {
         return all.stream()
                 .filter(contract -> contract.subscribesTo(type) && !contract.forwards())
                 .findFirst();
+    }
+
+    /**
+     * Returns a warning for each pair of consumers that send common events to one target, unless an earlier snapshot
+     * has both contracts unchanged.
+     */
+    public List<String> describeNewSharedTargets(Contracts before) {
+        List<ConsumerContract> sending = all.stream()
+                .filter(contract -> contract.deliverTo() != null)
+                .sorted(Comparator.comparing(ConsumerContract::id))
+                .toList();
+        List<String> warnings = new ArrayList<>();
+        for (int i = 0; i < sending.size(); i++) {
+            ConsumerContract one = sending.get(i);
+            for (ConsumerContract other : sending.subList(i + 1, sending.size())) {
+                boolean shareTarget = Objects.equals(one.deliverTo(), other.deliverTo());
+                if (shareTarget && one.sharesEventsWith(other) && !before.all.containsAll(List.of(one, other))) {
+                    warnings.add(SHARED_TARGET.formatted(one.id(), other.id(), one.deliverTo()));
+                }
+                if (warnings.size() == MAX_WARNINGS) {
+                    return warnings;
+                }
+            }
+        }
+        return warnings;
     }
 
     /**

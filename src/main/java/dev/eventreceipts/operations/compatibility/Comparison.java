@@ -9,6 +9,7 @@ import dev.eventreceipts.core.contract.AvroSchema;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractPart;
 import dev.eventreceipts.core.contract.Field;
+import dev.eventreceipts.core.contract.Ordering;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.operations.compatibility.CompatibilityReport.Events;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 /** Compares a candidate contract with the current one of the same consumer, event by event. */
 final class Comparison {
 
+    private static final String FILTERED_TODAY = "are filtered today";
+    private static final String NOT_SUBSCRIBED_TODAY = "are not subscribed to today";
+
     private final ConsumerContract candidate;
     private final @Nullable ConsumerContract current;
 
@@ -35,6 +39,8 @@ final class Comparison {
     private final Events stillRejected = new Events();
     private final Events newlyRejected = new Events();
     private final Events readDifferently = new Events();
+    private final CopyCounter currentCopies = new CopyCounter();
+    private final CopyCounter candidateCopies = new CopyCounter();
     private long newlyAcceptedButFiltered;
     private long stillAccepted;
     private long sampledFrom;
@@ -53,6 +59,9 @@ final class Comparison {
      * by reason, such as "would be filtered".
      */
     private final Map<String, Long> lost = new TreeMap<>();
+
+    /** The opposite of {@link #lost}, with reasons such as {@link #FILTERED_TODAY}. It is empty for a new consumer. */
+    private final Map<String, Long> gained = new TreeMap<>();
 
     /**
      * How many recorded events the candidate contract would reject that do not reach the consumer today, because it
@@ -84,7 +93,9 @@ final class Comparison {
         }
         String read = now instanceof Verdict.Accepted accepted && !accepted.isFiltered() ? accepted.projection() : null;
         Verdict then = verdictOfCandidate(event, producer);
-        boolean isFiltered = then instanceof Verdict.Accepted next && next.isFiltered();
+        boolean isCopyNow = currentCopies.add(event, now);
+        boolean isCopyThen = candidateCopies.add(event, then);
+        countGain(now, then);
         Sample sample = sample(event, href, read, then);
         boolean isSubscribed = candidate.subscribesTo(event.type(), producer);
         if (read != null) {
@@ -97,10 +108,39 @@ final class Comparison {
             // The event counts as newly rejected even if only other consumers accept it now, because the producer gets
             // an error response as soon as one consumer rejects the event.
             newlyRejected.add(sample);
-        } else if (read != null && (isFiltered || !readsSameValues(event, read, sample))) {
+        } else if (now != null && isFiltered(now) != isFiltered(then)) {
+            readDifferently.add(sample);
+        } else if (read != null
+                && (changesOnce() && isCopyNow != isCopyThen || !readsSameValues(event, read, sample))) {
             readDifferently.add(sample);
         } else {
             stillAccepted++;
+        }
+    }
+
+    private static boolean isFiltered(Verdict verdict) {
+        return verdict instanceof Verdict.Accepted accepted && accepted.isFiltered();
+    }
+
+    /** Whether the order changes to, from or within the mode {@code once}. */
+    private boolean changesOnce() {
+        return current == null
+                ? candidate.skipsCopies()
+                : (current.skipsCopies() || candidate.skipsCopies())
+                        && !Objects.equals(current.order(), candidate.order());
+    }
+
+    /** @param now the current contract's acceptance; null if that contract does not subscribe to the event */
+    private void countGain(@Nullable Verdict now, Verdict then) {
+        if (current == null || then instanceof Verdict.Rejected || isFiltered(then)) {
+            return;
+        }
+        if (now == null) {
+            gained.merge(NOT_SUBSCRIBED_TODAY, 1L, Long::sum);
+        } else if (isFiltered(now)) {
+            gained.merge(FILTERED_TODAY, 1L, Long::sum);
+        } else if (current.deliverTo() == null && candidate.deliverTo() != null) {
+            gained.merge("go nowhere today", 1L, Long::sum);
         }
     }
 
@@ -127,12 +167,10 @@ final class Comparison {
             sentences.add(String.format(
                     Locale.US,
                     "%,d of %,d events that are accepted today would no longer reach %s: %s.",
-                    lost.values().stream().mapToLong(Long::longValue).sum(),
+                    sum(lost),
                     reaching,
-                    Objects.requireNonNullElse(current.deliverTo(), current.id()),
-                    lost.entrySet().stream()
-                            .map(entry -> String.format(Locale.US, "%,d %s", entry.getValue(), entry.getKey()))
-                            .collect(Collectors.joining(", "))));
+                    destinationOf(current),
+                    list(lost)));
         }
         if (othersRejected > 0) {
             sentences.add(String.format(
@@ -143,6 +181,32 @@ final class Comparison {
                     current == null ? "" : ", although it filters them or does not subscribe to them"));
         }
         return sentences.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", sentences));
+    }
+
+    /** Describes which further events would reach the consumer or its target, with a leading space; empty if none. */
+    private String describeGain() {
+        if (gained.isEmpty()) {
+            return "";
+        }
+        String text = String.format(
+                Locale.US, " %,d more events would reach %s: %s.", sum(gained), destinationOf(candidate), list(gained));
+        return gained.containsKey(FILTERED_TODAY)
+                ? text + " Events that were filtered before the deployment arrive only if you replay their period."
+                : text;
+    }
+
+    private static String destinationOf(ConsumerContract contract) {
+        return Objects.requireNonNullElse(contract.deliverTo(), contract.id());
+    }
+
+    private static long sum(Map<String, Long> countsByReason) {
+        return countsByReason.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    private static String list(Map<String, Long> countsByReason) {
+        return countsByReason.entrySet().stream()
+                .map(entry -> String.format(Locale.US, "%,d %s", entry.getValue(), entry.getKey()))
+                .collect(Collectors.joining(", "));
     }
 
     /**
@@ -175,8 +239,11 @@ final class Comparison {
                 Verdict verdict = verdictOfCandidate(item.event(), producer);
                 Sample sample = sample(item.event(), href, null, verdict);
                 (isRejectedByCandidate(sample) ? stillRejected : newlyAccepted).add(sample);
-                if (verdict instanceof Verdict.Accepted accepted && accepted.isFiltered()) {
+                if (isFiltered(verdict)) {
                     newlyAcceptedButFiltered++;
+                }
+                if (current != null && !current.subscribesTo(item.event().type(), producer)) {
+                    countGain(null, verdict);
                 }
             }
         }
@@ -245,11 +312,8 @@ final class Comparison {
         long rejected = newlyAccepted.count() + stillRejected.count();
         long accepted = countAccepted();
         boolean hasAll = complete && hasAllRejections;
-        boolean sameVersion = current != null && candidate.resultVersion() <= current.resultVersion();
         Result verdict = hasAll ? Result.COMPATIBLE : Result.NO_DIFFERENCE_IN_SAMPLE;
-        if (removesTargetWithoutPermission()
-                || newlyRejected.count() > 0
-                || readDifferently.count() > 0 && sameVersion) {
+        if (removesTargetWithoutPermission() || newlyRejected.count() > 0 || needsHigherResultVersion()) {
             verdict = Result.BREAKING;
         } else if (rejected + accepted == 0) {
             verdict = Result.UNTESTED;
@@ -272,13 +336,13 @@ final class Comparison {
                     newlyAcceptedButFiltered);
         }
         long known = Math.max(accepted, sampledFrom);
-        summary += describeLoss().map(loss -> " " + loss).orElse("") + describeSample();
+        summary += describeLoss().map(loss -> " " + loss).orElse("") + describeGain() + describeSample();
         if (!hasAllRejections) {
             summary += " Older rejections were not tried.";
         }
         return new CompatibilityReport(
                 verdict,
-                summary + describeConsumer() + changesOfMeaning(),
+                summary + describeConsumer() + describeOrder() + changesOfMeaning() + adviseResultVersion(),
                 newlyAccepted,
                 stillRejected,
                 newlyRejected,
@@ -289,11 +353,24 @@ final class Comparison {
                 hasAll);
     }
 
+    private boolean needsHigherResultVersion() {
+        return readDifferently.count() > 0 && current != null && candidate.resultVersion() <= current.resultVersion();
+    }
+
+    /** Names the {@code result-version} to write, unless events would be rejected, which no such version allows. */
+    private String adviseResultVersion() {
+        if (!needsHigherResultVersion() || newlyRejected.count() > 0) {
+            return "";
+        }
+        long next = Objects.requireNonNull(current).resultVersion() + 1L;
+        return " If these differences are intended, write result-version: " + next + ".";
+    }
+
     private boolean removesTargetWithoutPermission() {
         return !mayRemoveTarget && current != null && current.deliverTo() != null && candidate.deliverTo() == null;
     }
 
-    /** Describes the changes to the consumer itself: whether it is new, its target and its order. */
+    /** Describes the changes to the consumer itself: whether it is new, and its target. */
     private String describeConsumer() {
         String text = current == null ? " " + candidate.id() + " is a new consumer." : "";
         boolean hadNoTarget = current != null && current.deliverTo() == null;
@@ -303,13 +380,42 @@ final class Comparison {
         if (removesTargetWithoutPermission()) {
             text += " " + adviseAllowRemoval(candidate.id());
         }
-        if (current != null
-                && (current.skipsCopies() || candidate.skipsCopies())
-                && !Objects.equals(current.order(), candidate.order())) {
-            text += " The order changes, so earlier events no longer count for the mode once: a copy of a delivered"
+        return text;
+    }
+
+    /** Describes a change of the order and, for the mode {@code once}, how many copies each contract skips. */
+    private String describeOrder() {
+        if (current == null) {
+            return changesOnce()
+                    ? " With the mode once, %s events would be skipped as copies."
+                            .formatted(describeCopies(candidate, candidateCopies))
+                    : "";
+        }
+        if (Objects.equals(current.order(), candidate.order())) {
+            return "";
+        }
+        String text =
+                " The order changes from %s to %s.".formatted(describe(current.order()), describe(candidate.order()));
+        if (changesOnce()) {
+            text += " With that order, %s events would be skipped as copies, against %s with the active one."
+                    .formatted(describeCopies(candidate, candidateCopies), describeCopies(current, currentCopies));
+            text += " After the change, earlier events no longer count for the mode once, so a copy of a delivered"
                     + " event would be delivered again.";
         }
         return text;
+    }
+
+    /** A sample may have only one of two events with the same key, so it gives a lower bound. */
+    private String describeCopies(ConsumerContract contract, CopyCounter copies) {
+        return String.format(Locale.US, complete || !contract.skipsCopies() ? "%,d" : "at least %,d", copies.count());
+    }
+
+    private static String describe(@Nullable Ordering order) {
+        if (order == null) {
+            return "none";
+        }
+        String text = order.mode() + " by the key " + String.join(", ", order.key());
+        return order.by() == null ? text : text + " (sorted by " + order.by() + ")";
     }
 
     /**

@@ -79,12 +79,15 @@ class CompatibilityCheck {
      * @param removable the consumers that may lose their target
      */
     CompatibilityReport checkFile(ConsumerContract candidate, Filter filter, Set<String> removable) {
-        CompatibilityReport report = compare(candidate, contracts.freshIfAvailable(), filter, removable);
-        return candidate.schemas().isEmpty()
-                ? report
-                : report.withSummary(
-                        report.summary()
-                                + " The check used the deployed schemas. To check changed schemas, send the directory as a zip file.");
+        Contracts active = contracts.freshIfAvailable();
+        CompatibilityReport report = compare(candidate, active, filter, removable);
+        List<String> sentences = new ArrayList<>(List.of(report.summary()));
+        sentences.addAll(describeSharedTargets(new Contracts(List.of(candidate)), active, List.of()));
+        if (!candidate.schemas().isEmpty()) {
+            sentences.add(
+                    "The check used the deployed schemas. To check changed schemas, send the directory as a zip file.");
+        }
+        return report.withSummary(String.join(" ", sentences));
     }
 
     /**
@@ -117,10 +120,23 @@ class CompatibilityCheck {
                 sum = sum.plus(CompatibilityReport.withoutEvents(Result.BREAKING));
             }
         }
+        sentences.addAll(describeSharedTargets(candidates, active, removed));
         if (!unchanged.isEmpty()) {
             sentences.add("Unchanged: " + String.join(", ", unchanged) + ".");
         }
         return sum.withSummary(String.join(" ", sentences));
+    }
+
+    /** Returns the warnings about shared targets that the log would print when the candidates are deployed. */
+    private List<String> describeSharedTargets(Contracts candidates, Contracts active, List<String> removed) {
+        List<ConsumerContract> declared = active.all().stream()
+                .filter(contract -> contracts.findRemoval(contract.id()).isEmpty())
+                .toList();
+        List<ConsumerContract> deployed = new ArrayList<>(declared);
+        deployed.removeIf(contract -> removed.contains(contract.id())
+                || candidates.find(contract.id()).isPresent());
+        deployed.addAll(candidates.all());
+        return new Contracts(deployed).describeNewSharedTargets(new Contracts(declared));
     }
 
     private CompatibilityReport compare(

@@ -18,6 +18,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.StringUtils;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -31,6 +33,7 @@ class CompatibilityController {
 
     private final ContractRegistry contracts;
     private final CompatibilityCheck check;
+    private final Lock archiveLock = new ReentrantLock();
 
     CompatibilityController(ContractRegistry contracts, CompatibilityCheck check) {
         this.contracts = contracts;
@@ -40,7 +43,8 @@ class CompatibilityController {
     /**
      * Reports what changed contracts would do to the stored events and rejections, without activating them. The body is
      * the directory of contracts as a zip file, of at most 4 MB packed, 16 MB unpacked and 2,000 entries. It may also
-     * be one contract file, which is then checked with the deployed schemas.
+     * be one contract file, which is then checked with the deployed schemas. While an instance checks one zip file, it
+     * answers a further one with 503 and {@code Retry-After}.
      *
      * @param failOnBreaking whether a breaking contract is an error (409), so that a pipeline can stop
      * @param allowRemoval the ids of the consumers whose contract file or {@code deliver-to} may be deleted, separated
@@ -90,12 +94,24 @@ class CompatibilityController {
         return body.length >= 2 && body[0] == 'P' && body[1] == 'K';
     }
 
-    /** Checks one archive at a time, because its schemas can need more memory than is budgeted for a request. */
-    private synchronized CompatibilityReport checkArchive(
-            byte[] zip, CompatibilityCheck.Filter filter, Set<String> removable) {
-        Contracts candidates = contracts.parseArchive(zip);
-        candidates.all().forEach(candidate -> OperatorTextValidator.checkAllTexts("The contract", candidate));
-        return check.checkDirectory(candidates, filter, removable);
+    /**
+     * Checks one archive at a time, because its schemas can need more memory than is budgeted for a request. Further
+     * requests are refused, because they would keep other operators' requests out while they wait.
+     */
+    private CompatibilityReport checkArchive(byte[] zip, CompatibilityCheck.Filter filter, Set<String> removable) {
+        if (!archiveLock.tryLock()) {
+            throw new ProblemException(ProblemType.OVERLOADED, "Another archive is being checked. Try again later.");
+        }
+        try {
+            Contracts candidates = contracts.parseArchive(zip);
+            candidates.all().forEach(candidate -> OperatorTextValidator.checkAllTexts("The contract", candidate));
+            return check.checkDirectory(candidates, filter, removable);
+        } catch (StackOverflowError e) { // Avro follows references by recursion, even to compare two schemas.
+            throw new ProblemException(
+                    ProblemType.INVALID_CONTRACT, "A schema has too long a chain of types that refer to each other.");
+        } finally {
+            archiveLock.unlock();
+        }
     }
 
     private CompatibilityReport checkFile(byte[] file, CompatibilityCheck.Filter filter, Set<String> removable) {

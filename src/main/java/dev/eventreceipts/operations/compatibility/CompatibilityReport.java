@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param newlyAccepted rejected now, and accepted by the candidate
  * @param stillRejected rejected now, and by the candidate too
  * @param newlyRejected accepted now, and rejected by the candidate
- * @param readDifferently accepted now, but the candidate would read a different value, or omit one
+ * @param readDifferently accepted now, but the candidate would read a different value or omit one, or only one of the
+ *     two contracts filters the event or skips it as a copy
  * @param stillAccepted how many are accepted now, and by the candidate too
  * @param known how many accepted events there are; approximate if only a sample was tried
  * @param tried how many of them were tried
@@ -102,8 +103,8 @@ public record CompatibilityReport(
      * An example event. Long attributes are truncated, and projections of more than 10,000 characters are left out.
      *
      * @param href the link to the event or rejection
-     * @param now what the active contract reads, as a JSON object; absent if the event is rejected, or accepted only by
-     *     other consumers
+     * @param now what the active contract reads, as a JSON object; absent if the event is rejected, filtered, or
+     *     accepted only by other consumers
      * @param then what the candidate would read; absent if it rejects the event
      * @param violations why the candidate rejects the event
      */

@@ -7,6 +7,7 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.operations.compatibility.CompatibilityReport.Result;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -67,15 +68,108 @@ class ComparisonTests {
 
     @Test
     void eventsThatOnlyTheCandidateFiltersWouldBeReadDifferently() {
-        ConsumerContract filtering = contract("types:", "when: [/status=sent]\ntypes:");
-        Comparison narrower = new Comparison(filtering, contract());
-        Comparison wider = new Comparison(contract(), filtering);
+        CompatibilityReport report = compare("", "when: [/status=sent]", "paid", "sent");
 
-        narrower.addAccepted(event("evt-1", 1, "{\"status\":\"paid\"}"), null, "/events");
-        wider.addAccepted(event("evt-1", 1, "{\"status\":\"paid\"}"), null, "/events");
+        assertThat(report.readDifferently().count()).isOne();
+        assertThat(report.summary()).contains("1 would be filtered", "write result-version: 2.");
+    }
 
-        assertThat(narrower.report().readDifferently().count()).isOne();
-        assertThat(wider.report().stillAccepted()).isOne();
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                    | 2
+            when: [/status!=test] | 1
+            """)
+    void eventsThatOnlyTheCurrentContractFiltersWouldBeReadDifferently(String wider, long gained) {
+        CompatibilityReport report = compare("when: [/status=paid]", wider, "paid", "sent", "test");
+
+        assertThat(report.verdict()).isEqualTo(Result.BREAKING);
+        assertThat(report.readDifferently().count()).isEqualTo(gained);
+        assertThat(report.summary())
+                .contains("%d more events would reach billing: %<d are filtered today.".formatted(gained))
+                .contains("only if you replay their period", "write result-version: 2.");
+    }
+
+    /** All events have the same subject, and two have the same status. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            status, mode: strict | subject, mode: once   | 0 | 3
+            status, mode: once   | subject, mode: once   | 1 | 3
+            subject, mode: once  | status, mode: once    | 3 | 1
+            subject, mode: once  | subject, mode: latest | 3 | 0
+            """)
+    void copiesAreCountedUnderBothContracts(String before, String after, int now, int then) {
+        CompatibilityReport report = compare(
+                "order: { key: %s }".formatted(before),
+                "order: { key: %s }".formatted(after),
+                "paid",
+                "paid",
+                "sent",
+                "lost");
+
+        assertThat(report.summary())
+                .contains("%d events would be skipped as copies, against %d with the active".formatted(then, now));
+        assertThat(report.readDifferently().count()).isEqualTo(Math.abs(then - now));
+        assertThat(report.verdict()).isEqualTo(Result.BREAKING);
+    }
+
+    @Test
+    void copyHasAnotherIdAndTheSameSourceAndType() {
+        String once = "[order, refund]\ndeliver-to: billing\norder: { key: status, mode: once }";
+        Comparison comparison = new Comparison(contract("[order]", once), null);
+        comparison.markAsSampleOf(9_000);
+        JsonNode paid = JsonMapper.shared().readTree("{\"status\":\"paid\"}");
+
+        for (String event : List.of("1 shop order", "1 shop order", "2 till order", "3 shop refund", "4 shop order")) {
+            String[] parts = event.split(" ");
+            var builder = new EventBuilder().id(parts[0]).source(parts[1]).type(parts[2]);
+            comparison.addAccepted(builder.json(paid).build(), null, "/events");
+        }
+
+        assertThat(comparison.report().summary()).contains("at least 1 events would be skipped as copies.");
+        assertThat(comparison.report().verdict()).isEqualTo(Result.NO_DIFFERENCE_IN_SAMPLE);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                       | order: { key: status }               | from none to one-at-a-time by the key status.
+            order: { key: status }   | order: { key: status, mode: latest } | to latest by the key status.
+            order: { key: [subject]} | ''                                   | by the key subject to none.
+            """)
+    void otherChangeOfTheOrderIsReportedAndCompatible(String before, String after, String change) {
+        CompatibilityReport report = compare(before, after, "paid", "paid");
+
+        assertThat(report.summary()).contains("The order changes from", change).doesNotContain("copies");
+        assertThat(report.verdict()).isEqualTo(Result.COMPATIBLE);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            [order], from: [till], deliver-to: billing | are not subscribed to today
+            [refund], deliver-to: billing              | are not subscribed to today
+            [order]                                    | go nowhere today
+            """)
+    void furtherEventsForTheTargetAreCountedAndCompatible(String before, String reason) {
+        Comparison comparison = new Comparison(
+                read("{ id: orders, types: [order, refund], deliver-to: billing }"),
+                read("{ id: orders, types: %s }".formatted(before)));
+
+        comparison.addAccepted(event("evt-1", 1, "{}"), "shop", "/events");
+
+        assertThat(comparison.report().summary()).contains("1 more events would reach billing: 1 " + reason + ".");
+        assertThat(comparison.report().verdict()).isEqualTo(Result.COMPATIBLE);
+    }
+
+    @Test
+    void resultVersionIsAdvisedOnlyIfItWouldHelp() {
+        ConsumerContract current = contract("result-version: 1", "result-version: 7");
+        Comparison comparison = new Comparison(contract("type: string }", "type: string, pointer: /state }"), current);
+
+        comparison.addAccepted(event("evt-1", 1, """
+                {"status":"paid","state":"PAID"}"""), null, "/events");
+        assertThat(comparison.report().summary()).contains("write result-version: 8.");
+
+        comparison.addAccepted(event("evt-2", 1, "{\"status\":\"paid\"}"), null, "/events");
+        assertThat(comparison.report().summary()).doesNotContain("result-version");
     }
 
     @Test
@@ -89,6 +183,7 @@ class ComparisonTests {
 
         assertThat(comparison.report().readDifferently().count()).isEqualTo(1);
         assertThat(comparison.report().verdict()).isEqualTo(Result.COMPATIBLE);
+        assertThat(comparison.report().summary()).doesNotContain("result-version");
     }
 
     /** Avro's own rules accept another scale. */
@@ -167,6 +262,16 @@ class ComparisonTests {
 
         assertThat(comparison.report().summary().contains("earlier events no longer count"))
                 .isEqualTo(isReported);
+    }
+
+    /** Compares two contracts that differ in further keys, on one event for each status. */
+    private static CompatibilityReport compare(String currentKeys, String candidateKeys, String... statuses) {
+        String sending = ORDERS + "deliver-to: billing\n";
+        Comparison comparison = new Comparison(read(sending + candidateKeys), read(sending + currentKeys));
+        for (int i = 0; i < statuses.length; i++) {
+            comparison.addAccepted(event("evt-" + i, 1, "{\"status\":\"%s\"}".formatted(statuses[i])), null, "/events");
+        }
+        return comparison.report();
     }
 
     private static ConsumerContract contract() {

@@ -20,11 +20,19 @@ import java.io.UncheckedIOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -34,7 +42,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /** A pipeline sends its directory of contracts as a zip file. Only the consumer {@code refunds} has no events. */
 @Tag("slow")
@@ -53,6 +63,7 @@ class DirectoryCheckIntegrationTests {
             Map.of("orders.yaml", ORDERS, "audit.yml", AUDIT, "refunds.yaml", REFUNDS, "schemas/order.json", SCHEMA);
 
     private static final ContractDirectory directory = new ContractDirectory();
+    private static final String database = PostgresServer.newDatabase();
     private static RunningReceiver receiver;
     private static ReceiverClient client;
 
@@ -65,7 +76,7 @@ class DirectoryCheckIntegrationTests {
             Files.writeString(Path.of(directory.path(), file.getKey()), file.getValue());
         }
         receiver = RunningReceiver.start(
-                PostgresServer.newDatabase(),
+                database,
                 "--event-receipts.contracts=" + directory.path(),
                 "--event-receipts.targets.billing.url=http://localhost:1/",
                 "--event-receipts.targets.billing.idempotent=true");
@@ -170,6 +181,53 @@ class DirectoryCheckIntegrationTests {
             assertThat(check("", body).at("/verdict")).isEqualTo("breaking");
             assertThat(check("?allowRemoval=refunds", body).at("/verdict")).isEqualTo("untested");
         }
+    }
+
+    @Test
+    void copiedFileWithTheSameTargetGetsTheWarningOfTheLog() {
+        String copy = ORDERS.replace("id: orders", "id: invoices");
+        files.put("invoices.yaml", copy);
+
+        for (byte[] body : new byte[][] {zip(files), copy.getBytes(UTF_8)}) {
+            Response report = check("", body);
+            assertThat(report.at("/summary"))
+                    .containsOnlyOnce("invoices and orders subscribe to the same events, so their target billing");
+            assertThat(report.at("/verdict")).isEqualTo("compatible");
+        }
+
+        files.remove("orders.yaml");
+        assertThat(check("").at("/summary")).doesNotContain("the same events");
+    }
+
+    @Test
+    void addedTypeThatNoConsumerHadIsCountedFromItsRejections() {
+        client.post("/events", EventBuilder.order().type("return").headers(), "{}");
+        files.put("refunds.yaml", REFUNDS.replace("[refund]", "[refund, return]"));
+
+        assertThat(check("").at("/summary")).contains("1 more events would reach billing");
+    }
+
+    /** The check that comes first waits for the locked table. */
+    @Test
+    void archiveIsRefusedWhileAnotherIsBeingChecked() throws Exception {
+        files.put("schemas/order.json", "{}");
+        List<CompletableFuture<Response>> checks = new ArrayList<>();
+        try (Connection connection = DriverManager.getConnection(database, "postgres", "postgres");
+                Statement statement = connection.createStatement()) {
+            connection.setAutoCommit(false);
+            statement.execute("lock table event_receipts_receipt");
+            for (int i = 0; i < 2; i++) {
+                checks.add(CompletableFuture.supplyAsync(() -> check(""), new SimpleAsyncTaskExecutor()));
+            }
+
+            Response refused =
+                    checks.get(0).applyToEither(checks.get(1), first -> first).get(1, TimeUnit.MINUTES);
+
+            assertThat(refused.line()).isEqualTo("503  overloaded");
+            assertThat(refused.headers().get("Retry-After")).isEqualTo("2");
+        }
+        assertThat(checks).map(check -> check.join().status()).containsExactlyInAnyOrder(200, 503);
+        assertThat(check("").status()).isEqualTo(200);
     }
 
     @Test
@@ -286,6 +344,27 @@ class DirectoryCheckIntegrationTests {
             files.put(reference.replaceFirst(".* ", ""), schema);
             assertThat(check("").status()).as("depth %d", depth).isEqualTo(400);
         }
+    }
+
+    /**
+     * Avro's parser follows a reference to a later record. A reference to an earlier one is followed only afterwards.
+     */
+    @ParameterizedTest
+    @CsvSource({"20000, 1, 0", "60, -1, 400"})
+    void longChainOfAvroRecordsIsRefused(int records, int step, int arraysBetween) {
+        String record = """
+                {"type":"record","name":"R%d","fields":[{"name":"next","type":%s"%s"%s}]}""";
+        StringJoiner union = new StringJoiner(",", "[", "]");
+        for (int i = 0; i < records; i++) {
+            String next = i + step < 0 || i + step == records ? "int" : "R" + (i + step);
+            String arrays = "{\"type\":\"array\",\"items\":".repeat(arraysBetween);
+            union.add(record.formatted(i, arrays, next, "}".repeat(arraysBetween)));
+        }
+        files.put("a.avsc", union.toString());
+        files.put("audit.yml", AUDIT.replace(" }", ", accepts: [{ version: 1, avro: a.avsc, avro-id: 1 }] }"));
+
+        assertThat(check("").line()).isEqualTo("400  invalid-contract");
+        assertThat(check("").at("/detail")).contains("too long a chain");
     }
 
     @Test
