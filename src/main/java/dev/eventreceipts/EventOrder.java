@@ -35,8 +35,9 @@ public enum EventOrder {
      * invoice.
      *
      * <p>Later copies wait as under {@link #STRICT} while the first event is retrying, failed or uncertain, and are
-     * skipped as superseded once it has been delivered. If it is dismissed instead, the next copy is processed. An
-     * event of another type is never skipped and does not wait, even if it has the same key.
+     * skipped as superseded once it has been delivered. If it is dismissed instead, the next copy is processed, so
+     * confirm a failed or uncertain event that has had its effect. An event of another type is never skipped and does
+     * not wait, even if it has the same key.
      *
      * <p>Only events that were recorded under this mode and key count, and only as long as their receipts are kept. An
      * event that lacks a part of its key is rejected. Startup fails if this mode is combined with a pattern among the

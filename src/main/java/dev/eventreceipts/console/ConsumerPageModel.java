@@ -62,6 +62,7 @@ record ConsumerPageModel(
                     "selected",
                     "selected",
                     view.hasTarget(),
+                    /* isSingle= */ false,
                     /* isMain= */ false,
                     view.backlog().skipsCopies(),
                     view.seenAt());

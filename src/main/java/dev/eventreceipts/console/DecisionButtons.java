@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param outcome the outcome of these events, such as {@code failed}
  * @param what follows the verb on each button, such as "3 failed events"
  * @param key makes the id of the reason's field unique in its page
+ * @param isSingle whether the buttons are on the page of one event, instead of below a list or a group
  * @param isMain whether a retry is the main action of the page
  * @param skipsCopies whether the consumer's active contract has the order {@code once}
  * @param seenAt the database's time when the page was read
@@ -20,6 +21,7 @@ record DecisionButtons(
         String what,
         Object key,
         boolean offersRetry,
+        boolean isSingle,
         boolean isMain,
         boolean skipsCopies,
         Instant seenAt) {
@@ -30,6 +32,18 @@ record DecisionButtons(
 
     public boolean isUncertain() {
         return outcome.equals(EventOutcome.UNCERTAIN.toString());
+    }
+
+    /** With the order {@code once}, a failed event that has had its effect must be confirmed, or its copy would run. */
+    public boolean offersConfirm() {
+        return isUncertain() || (isSingle && skipsCopies && outcome.equals(EventOutcome.FAILED.toString()));
+    }
+
+    public String reasonLabel() {
+        if (isUncertain()) {
+            return "Reason";
+        }
+        return offersConfirm() ? "Reason to confirm or dismiss" : "Reason to dismiss";
     }
 
     /** Whether a retry is offered without a reason, because the events cannot have arrived. */

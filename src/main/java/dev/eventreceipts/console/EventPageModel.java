@@ -95,7 +95,14 @@ record EventPageModel(
         OutboxMessage message = shown.message;
         boolean isMain = shown.equals(messages.get(0));
         return new DecisionButtons(
-                message.outcome().toString(), "", message.id(), shown.canSend, isMain, shown.skipsCopies, seenAt);
+                message.outcome().toString(),
+                "",
+                message.id(),
+                shown.canSend,
+                /* isSingle= */ true,
+                isMain,
+                shown.skipsCopies,
+                seenAt);
     }
 
     /**

@@ -62,7 +62,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
     public static final String DISMISS_WARNING = """
             With the order once, a dismissal lets the next event with the same key run, now or when it arrives. That \
             also applies if you dismiss a resend. If an uncertain event has arrived, choose Confirm instead, so that \
-            its copies are skipped.""";
+            its copies are skipped. If a failed event has had its effect, choose Confirm on its own page.""";
 
     /** The label under which a job counts the messages that it has changed. */
     public static final String CHANGED = "changed";

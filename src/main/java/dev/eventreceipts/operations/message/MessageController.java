@@ -125,7 +125,7 @@ class MessageController {
 
     /**
      * Retries, confirms or dismisses a message, or resends a delivered one. With the order {@code once}, a dismissal
-     * lets the next event with the same key run, so confirm an uncertain event that has arrived.
+     * lets the next event with the same key run, so confirm an uncertain or failed event that has had its effect.
      */
     @PostMapping("/messages/{id}/{decision:retry|resend|confirm|dismiss}")
     MessageView decideMessage(
@@ -144,7 +144,7 @@ class MessageController {
         ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
                 decision.isResend() && message.receipt().lacksData(),
                 "Retention or an erasure has removed the event's data.");
-        decision.requireAppliesTo(message.outcome());
+        decision.requireAppliesTo(message.outcome(), /* isSingle= */ true);
         int changed = decisions.decide(List.of(id), toCommand(decision, List.of(message.outcome()), request));
         ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
                 changed == 0, "The message is being sent, or has just changed. Check its outcome.");
@@ -209,7 +209,8 @@ class MessageController {
         String consumer = filter.consumer();
         ProblemType.INVALID_PARAMETER.throwIf(
                 consumer != null && !isKnown(consumer), "There is no consumer with this id.");
-        Job job = decisions.decideAll(filter, toCommand(decision, filter.outcomesFor(decision), request));
+        List<EventOutcome> outcomes = filter.outcomesFor(decision, /* isSingle= */ false);
+        Job job = decisions.decideAll(filter, toCommand(decision, outcomes, request));
         return ResponseEntity.status(job.hasEnded() ? HttpStatus.OK : HttpStatus.ACCEPTED)
                 .body(new Changed(job.count(DecisionService.CHANGED), job.count(DecisionService.WITHOUT_DATA)));
     }

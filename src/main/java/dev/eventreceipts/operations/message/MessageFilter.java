@@ -108,17 +108,18 @@ public record MessageFilter(
      * The outcomes that a decision covers. If the filter names none, a retry covers the retrying and the failed events,
      * but never the uncertain ones.
      *
+     * @param isSingle whether the decision is about one message that the operator has named
      * @throws ProblemException with 400 if the decision needs an outcome or allows no result version, and with 409 if
      *     it does not apply to the filter's outcome
      */
-    public List<EventOutcome> outcomesFor(Decision decision) {
+    public List<EventOutcome> outcomesFor(Decision decision, boolean isSingle) {
         ProblemType.INVALID_PARAMETER.throwIf(
                 resultVersion != null && decision != Decision.RESEND,
                 "You cannot %s by resultVersion, which selects delivered events. Remove it, or use resend."
                         .formatted(decision.verb()));
         if (outcome != null || resultVersion != null) {
             List<EventOutcome> named = outcomes();
-            named.forEach(decision::requireAppliesTo);
+            named.forEach(each -> decision.requireAppliesTo(each, isSingle));
             return named;
         }
         return switch (decision) {

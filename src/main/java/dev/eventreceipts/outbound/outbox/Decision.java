@@ -13,7 +13,7 @@ public enum Decision {
     RETRY(MessageState.PENDING),
     /** Repeats the effect of a delivered message, with a new idempotency key. */
     RESEND(MessageState.PENDING),
-    /** Records that the target has processed an uncertain message. */
+    /** Records that the target has processed an uncertain message, or a single failed one. */
     CONFIRM(MessageState.CONFIRMED),
     /** Finishes a message without delivering it. */
     DISMISS(MessageState.DISMISSED);
@@ -55,15 +55,26 @@ public enum Decision {
         return switch (this) {
             case RETRY -> current != EventOutcome.DELIVERED;
             case RESEND -> current == EventOutcome.DELIVERED;
-            case CONFIRM -> current == EventOutcome.UNCERTAIN;
+            case CONFIRM -> current == EventOutcome.UNCERTAIN || current == EventOutcome.FAILED;
             case DISMISS -> OutcomeCounts.UNFINISHED.contains(current);
         };
     }
 
-    /** @throws ProblemException with 409 and the verbs that apply to this outcome, unless this decision does */
-    public void requireAppliesTo(EventOutcome current) {
+    /** A failed message is confirmed only by itself, because one click could otherwise mark thousands as delivered. */
+    private boolean needsSingleMessage(EventOutcome current) {
+        return this == CONFIRM && current == EventOutcome.FAILED;
+    }
+
+    /**
+     * @param isSingle whether the operator has named one message, instead of a list, a group or a filter
+     * @throws ProblemException with 409 and the verbs that apply to this outcome, unless this decision does
+     */
+    public void requireAppliesTo(EventOutcome current, boolean isSingle) {
+        ProblemType.MESSAGE_NOT_IN_STATE.throwIf(
+                !isSingle && needsSingleMessage(current),
+                "You can confirm only one failed event at a time. Use POST /messages/{id}/confirm.");
         String verbs = Stream.of(values())
-                .filter(decision -> decision.appliesTo(current))
+                .filter(decision -> decision.appliesTo(current) && (isSingle || !decision.needsSingleMessage(current)))
                 .map(Decision::verb)
                 .collect(Collectors.joining(" or "));
         ProblemType.MESSAGE_NOT_IN_STATE.throwIf(

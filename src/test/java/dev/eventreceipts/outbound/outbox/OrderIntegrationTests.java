@@ -598,6 +598,84 @@ class OrderIntegrationTests {
         }
 
         @Test
+        void failedEventIsConfirmedOnItsOwnPageAndItsCopiesAreSuperseded() throws Exception {
+            List.of("first", "copy").forEach(name -> deliver("once", name, 0));
+            expect("first").answer(422);
+            awaitState("first", "failed");
+
+            try (WebClient browser = Browsers.withoutScripts()) {
+                HtmlPage page = openPage(browser, "first");
+                assertThat(page.asNormalizedText())
+                        .contains("If a failed event has had its effect, choose Confirm on its own page");
+                page.<HtmlInput>querySelector("input[id^=reason-]").setValue("the mail was sent");
+                HtmlPage confirmed =
+                        page.<HtmlButton>querySelector("button[value=CONFIRM]").click();
+                assertThat(confirmed.asNormalizedText())
+                        .contains("Delivered to once", "confirmed that it has arrived at once", "the mail was sent");
+            }
+
+            awaitState("copy", "superseded");
+            deliver("once", "late-copy", 0);
+            awaitState("late-copy", "superseded");
+            assertThat(requestsOf(key)).isEmpty();
+        }
+
+        @ParameterizedTest
+        @ValueSource(strings = {"one-at-a-time", "strict", "latest"})
+        void failedEventOfAnotherOrderIsConfirmedOnlyInTheApi(String consumer) throws Exception {
+            deliver(consumer, "failed", 0);
+            expect("failed").answer(422);
+            awaitState("failed", "failed");
+            deliver(consumer, "next", 1);
+            try (WebClient browser = Browsers.withoutScripts()) {
+                assertThat(openPage(browser, "failed").querySelectorAll("button[value=CONFIRM]"))
+                        .isEmpty();
+            }
+
+            decide("failed", "confirm");
+
+            expect("next").answer(200);
+            awaitState("next", "confirmed");
+            awaitState("failed", "confirmed");
+            assertThat(requestsOf(key)).isEmpty();
+        }
+
+        @Test
+        void failedEventsAreNotConfirmedInAListOrAGroup() throws Exception {
+            deliver("once", "failed", 0);
+            expect("failed").answer(422);
+            awaitState("failed", "failed");
+            String id = messages.get(key + "failed").substring("/messages/".length());
+
+            Response bulk =
+                    receiver.postJson("/messages/confirm?consumer=once&outcome=failed", "{\"reason\":\"test\"}");
+
+            assertThat(bulk.status()).isEqualTo(409);
+            assertThat(bulk.at("/detail")).contains("only one failed event at a time", "/messages/{id}/confirm");
+            try (WebClient browser = Browsers.withoutScripts()) {
+                browser.getOptions().setThrowExceptionOnFailingStatusCode(false);
+                for (String query : List.of("", "&outcome=failed")) {
+                    assertThat(openConsumer(browser, "once" + query).querySelectorAll("button[value=CONFIRM]"))
+                            .isEmpty();
+                }
+                for (String selection : List.of(
+                        "consumer=once&all=true",
+                        "consumer=once&message=" + id,
+                        "message=" + id + "," + UUID.randomUUID())) {
+                    HtmlButton forged = openPage(browser, "failed").querySelector("button[value=DISMISS]");
+                    forged.setValueAttribute("CONFIRM");
+                    forged.getEnclosingForm().setActionAttribute("/console/outbox?outcome=failed&" + selection);
+                    forged.getEnclosingForm().getInputByName("reason").setValue("test");
+                    assertThat(forged.<HtmlPage>click().getWebResponse().getStatusCode())
+                            .as(selection)
+                            .isEqualTo(409);
+                }
+            }
+            awaitState("failed", "failed");
+            decide("failed", "dismiss");
+        }
+
+        @Test
         void eventOfAnotherTypeOrSourceIsNoCopyAndDoesNotWait() throws InterruptedException {
             contracts.write("two-types", """
                     { id: two-types, types: [paid, shipped], deliver-to: mail, order: { key: subject, mode: once } }""");
@@ -767,6 +845,10 @@ class OrderIntegrationTests {
 
         private HtmlPage openPage(WebClient browser, String name) throws IOException {
             return browser.getPage("http://127.0.0.1:" + running.port() + pathOfPage(name));
+        }
+
+        private HtmlPage openConsumer(WebClient browser, String id) throws IOException {
+            return browser.getPage("http://127.0.0.1:" + running.port() + "/console/consumer?id=" + id);
         }
 
         private String pathOfPage(String name) {

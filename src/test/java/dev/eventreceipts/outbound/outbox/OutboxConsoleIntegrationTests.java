@@ -125,13 +125,19 @@ class OutboxConsoleIntegrationTests {
 
         @ParameterizedTest
         @CsvSource({
-            "Retry, failed, 422, retried, confirm, use retry or dismiss",
-            "Resend, delivered, 200, resent, retry, use resend",
-            "Dismiss, failed, 422, dismissed, resend, use retry or dismiss",
-            "Confirm, uncertain, 500, confirmed, resend, use retry or confirm or dismiss"
+            "Retry, failed, 422, retried, resend, retry or confirm or dismiss, retry or dismiss",
+            "Resend, delivered, 200, resent, retry, resend, resend",
+            "Dismiss, failed, 422, dismissed, resend, retry or confirm or dismiss, retry or dismiss",
+            "Confirm, uncertain, 500, confirmed, resend, retry or confirm or dismiss, retry or confirm or dismiss"
         })
         void buttonApiAndAuditLogUseTheSameVerb(
-                String label, String state, int status, String pastTense, String wrongVerb, String advice)
+                String label,
+                String state,
+                int status,
+                String pastTense,
+                String wrongVerb,
+                String advice,
+                String bulkAdvice)
                 throws IOException {
             removeMessages("mail");
             String verb = label.toLowerCase(Locale.ROOT);
@@ -143,10 +149,10 @@ class OutboxConsoleIntegrationTests {
                     .allSatisfy(button ->
                             assertThat(button.getTextContent()).startsWithIgnoringCase(button.getValueAttribute()))
                     .anyMatch(button -> button.getTextContent().startsWith(label));
-            assertThat(decide(message, wrongVerb).at("/detail")).contains(advice);
+            assertThat(decide(message, wrongVerb).at("/detail")).contains("use " + advice);
             assertThat(resend("/messages/" + wrongVerb + "?consumer=mail@1&outcome=" + state)
                             .at("/detail"))
-                    .contains(advice);
+                    .contains("use " + bulkAdvice);
 
             assertThat(resend("/messages/" + message + "/" + verb).status()).isEqualTo(200);
 
