@@ -154,6 +154,9 @@ public @interface WebhookListener {
      * {@code partitionkey} and {@link EventOrder#STRICT}, the source does not count. A key may have several parts, as
      * in {@code key = {"orderId", "status"}}. Two events then have the same key only if all parts are equal.
      *
+     * <p>The key {@code subject} is the event's attribute. Startup fails if the record has a component of that name
+     * too, so rename that component, as in {@code @JsonProperty("subject") String title}.
+     *
      * @return for each part, the name of a record component, {@code subject}, or the name of an extension; empty for no
      *     ordering
      */

@@ -97,6 +97,9 @@ public record Ordering(
                 "/order/by",
                 "must be one of the fields that the consumer reads: " + names);
         for (Field field : part.reads()) {
+            if (field.name().equals("subject") && key.contains("subject")) {
+                throw new InvalidContractException("/order/key", describeAmbiguousSubject(part, field));
+            }
             ContractChecks.require(
                     !key.contains(field.name()) || !NEVER_A_KEY.contains(field.type()),
                     "/order/key",
@@ -111,6 +114,15 @@ public record Ordering(
         if (mode == EventOrder.ONCE) {
             checkBusinessKey(part);
         }
+    }
+
+    private static String describeAmbiguousSubject(ContractPart part, Field field) {
+        String fix = part.binding() == null
+                ? "a field that the consumer reads. Rename the field and keep its pointer, as in field: title, pointer: "
+                        + field.pointer()
+                : "a component of the listener's record. Rename the component and keep its JSON name, as in @JsonProperty(\"subject\") String title";
+        return "is ambiguous, because subject is both an attribute of the event and " + fix
+                + ". The key subject then means the attribute, and the key title means the value in the data";
     }
 
     /** Rejects a contract under which the mode {@code once} would take different events for copies, or find no copy. */

@@ -3,13 +3,16 @@ package dev.eventreceipts.core.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.schema.InvalidContractException;
 import dev.eventreceipts.core.schema.JsonValues;
+import dev.eventreceipts.fixtures.EventBuilder;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
@@ -88,6 +91,29 @@ class OrderingTests {
         assertThatExceptionOfType(InvalidContractException.class)
                 .isThrownBy(() -> ContractYamlTests.read(valid.replace(text, instead)))
                 .withMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void keySubjectIsRefusedUntilTheFieldOfThatNameIsRenamed(EventOrder mode) {
+        String yaml =
+                "{ id: a, types: [a], deliver-to: b, reads: [{ %s, type: string }], order: { key: %s, mode: %s } }";
+        String advice = "field: title, pointer: /subject";
+        ValidEvent event = EventBuilder.order()
+                .type("a")
+                .subject("ticket-7")
+                .json(JsonValues.parse("{\"subject\": \"Help\"}"))
+                .build();
+
+        assertThatExceptionOfType(InvalidContractException.class)
+                .isThrownBy(() -> ContractYamlTests.read(yaml.formatted("field: subject", "[type, subject]", mode)))
+                .withMessageContainingAll("key is ambiguous", advice);
+
+        assertThat(ContractYamlTests.read(yaml.formatted(advice, "subject", mode))
+                        .findKey(event))
+                .hasValue("ticket-7");
+        assertThat(ContractYamlTests.read(yaml.formatted(advice, "title", mode)).findKey(event))
+                .hasValue("Help");
     }
 
     private static String evaluate(String keys, String data, byte @Nullable [] recordKey) {

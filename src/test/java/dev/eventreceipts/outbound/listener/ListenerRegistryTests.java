@@ -3,10 +3,12 @@ package dev.eventreceipts.outbound.listener;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.ledger.ImmutableReceipt;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.TestProducers;
@@ -528,6 +530,43 @@ class ListenerRegistryTests {
                         "acme.webhook.id={/id}"));
 
         assertThat(log).containsOnlyOnce("ordered orders by subject").contains("the definition of acme has no subject");
+    }
+
+    static class AmbiguousSubject {
+        record Ticket(long number, String subject) {}
+
+        @WebhookListener(id = "tickets", from = "github", type = "a", key = "subject", order = EventOrder.ONCE)
+        void on(Ticket ticket) {}
+    }
+
+    static class RenamedSubject {
+        record Ticket(long number, @JsonProperty("subject") String title) {}
+
+        @WebhookListener(id = "by-subject", from = "github", type = "a", key = "subject", order = EventOrder.ONCE)
+        void bySubject(Ticket ticket) {}
+
+        @WebhookListener(id = "by-title", from = "github", type = "a", key = "title")
+        void byTitle(Ticket ticket) {}
+    }
+
+    @Test
+    void keySubjectFailsStartupUntilTheComponentOfThatNameIsRenamed() {
+        ValidEvent event = EventBuilder.order()
+                .type("a")
+                .subject("ticket-7")
+                .json(JsonValues.parse("{\"number\": 7, \"subject\": \"Help\"}"))
+                .build();
+
+        assertThatExceptionOfType(InvalidSetupException.class)
+                .isThrownBy(() -> find(new AmbiguousSubject()))
+                .withMessageContainingAll(
+                        "on is misconfigured: key is ambiguous", "@JsonProperty(\"subject\") String title")
+                .withMessageNotContaining("pointer");
+
+        assertThat(find(new RenamedSubject()).declarations())
+                .map(declared -> declared.contract().id() + ": "
+                        + declared.contract().findKey(event).orElseThrow())
+                .containsExactlyInAnyOrder("by-subject: ticket-7", "by-title: Help");
     }
 
     private static ListenerRegistry find(Object bean) {
