@@ -990,6 +990,48 @@ class OrderIntegrationTests {
         }
 
         @Test
+        void pageOfAConsumerShowsItsConditionsAndItsOrderOutsideTheYaml() throws IOException {
+            declare(
+                    "shown",
+                    "when: ['/revision=7', 'subject!=test-*']\norder: { key: [customer, subject], mode: latest, by: revision }");
+
+            try (WebClient browser = Browsers.withoutScripts()) {
+                assertThat(openConsumer(browser, "shown")
+                                .getElementById("contract")
+                                .asNormalizedText())
+                        .contains(
+                                "each condition in when: /revision=7, subject!=test-*.",
+                                "The order is latest, with the key customer, subject. Events are sorted by revision.");
+                assertThat(openConsumer(browser, "strict")
+                                .getElementById("contract")
+                                .asNormalizedText())
+                        .contains("The order is strict, with the key customer.")
+                        .doesNotContain("condition", "sorted by");
+            }
+        }
+
+        @Test
+        void countOfSupersededEventsLinksToThem() throws Exception {
+            declare("linked", "order: { key: customer, mode: once }");
+            deliver("linked", "first", 0);
+            expect("first").answer(200);
+            deliver("linked", "copy", 0);
+            awaitState("copy", "superseded");
+
+            try (WebClient browser = Browsers.withoutScripts()) {
+                HtmlPage overview = browser.getPage("http://127.0.0.1:" + running.port() + "/console");
+                for (HtmlPage page : List.of(openConsumer(browser, "linked"), overview)) {
+                    HtmlAnchor count = page.getFirstByXPath("//a[.='1 superseded'][contains(@href, 'linked')]");
+                    assertThat(count).as(page.asNormalizedText()).isNotNull();
+                    HtmlPage list = browser.getPage(page.getFullyQualifiedUrl(count.getHrefAttribute()));
+                    assertThat(list.getElementById("messages").asNormalizedText())
+                            .contains("Superseded events", ":copy")
+                            .doesNotContain(":first");
+                }
+            }
+        }
+
+        @Test
         void resentEventWaitsForItsKeyAndDoesNotOverwriteANewerOne() throws InterruptedException {
             deliver("latest", "old", 1);
             expect("old").answer(200);
