@@ -56,6 +56,7 @@ record Diagnosis(
      *
      * @param value the value at fault in the newest event, such as "time was 2026-12-24 18:36"; null if there is none
      * @param messageForProducer null unless the producer must correct the events
+     * @param conflictWarning null unless a correction with the same id may be an identity conflict for another consumer
      * @param isProvider whether the events are a provider's webhooks
      * @param isSample whether the contract is the built-in one, which has no file
      */
@@ -64,6 +65,7 @@ record Diagnosis(
             Analysis analysis,
             @Nullable String value,
             @Nullable String messageForProducer,
+            @Nullable String conflictWarning,
             boolean isProvider,
             boolean isSample) {
 

@@ -9,6 +9,7 @@ import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.rejection.RejectionCause;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.incident.RejectionGroupService;
 import dev.eventreceipts.operations.incident.RejectionGroupService.Group;
@@ -16,12 +17,17 @@ import dev.eventreceipts.support.host.Host;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /** Finds out why the events of an incident were rejected, and where to repair that. */
 @Component
 class IncidentDiagnosis {
+
+    private static final String CONFLICT_WARNING = """
+            Another consumer may have recorded the first content. A correction gets 409 if it changes what that \
+            consumer reads or filters by. %s records the correction nevertheless, so it needs no new id.""";
 
     private final RejectionGroupService rejectionGroups;
     private final IncidentEventSampler sampler;
@@ -45,35 +51,69 @@ class IncidentDiagnosis {
         this.host = host;
     }
 
-    /** @param count how many events the whole incident concerns */
-    Diagnosis describe(Group group, long count) {
+    /**
+     * @param count how many events the whole incident concerns
+     * @param causes those of the open incident, one for each event type; empty if there is no such incident
+     */
+    Diagnosis describe(Group group, long count, List<RejectionCause> causes) {
         IncidentCause cause = IncidentCause.of(group);
         ConsumerContract contract = contractOf(cause);
         List<Rejection> newest = sampler.newest(cause);
         if (newest.stream().anyMatch(diagnosis::isFixed)) {
             return new Diagnosis(group, contract, diagnosis.forecast(sampler.oldest(cause)), null);
         }
-        Steps steps = newest.isEmpty() ? null : findSteps(group, count, contract, newest.get(0));
+        Steps steps = newest.isEmpty() ? null : findSteps(group, count, causes, contract, newest.get(0));
         return new Diagnosis(group, contract, null, steps);
     }
 
-    private Steps findSteps(Group group, long count, @Nullable ConsumerContract contract, Rejection newest) {
+    private Steps findSteps(
+            Group group,
+            long count,
+            List<RejectionCause> causes,
+            @Nullable ConsumerContract contract,
+            Rejection newest) {
         Analysis analysis = analyze(group, contract, newest);
         String value = diagnosis.value(newest, analysis.why());
+        String warning = analysis.isConflict() ? null : warnOfConflict(group, causes);
         String message = null;
         if (analysis.byProducer()) {
             // If only a replay has made this event a conflict, the incident's other events must keep their ids.
             boolean isException = analysis.isConflict() && !group.reasonType().isConflict();
             message = count == 1 || isException
-                    ? writeAboutOne(newest, analysis.why(), value)
-                    : writeAboutMany(group, count, newest, analysis.why(), value);
+                    ? writeAboutOne(newest, analysis.why(), value, warning)
+                    : writeAboutMany(group, count, newest, analysis.why(), value, warning);
         }
         return new Steps(
-                newest, analysis, value, message, rejectionGroups.isProvider(group.producer()), contracts.isSample());
+                newest,
+                analysis,
+                value,
+                message,
+                warning,
+                rejectionGroups.isProvider(group.producer()),
+                contracts.isSample());
+    }
+
+    /**
+     * Explains why a correction with the same id may get 409, because a producer that then chose a new id would repeat
+     * the other consumer's effect. Returns null if no other consumer can have recorded the rejected content, and for a
+     * provider, which sends no corrections.
+     */
+    private @Nullable String warnOfConflict(Group group, List<RejectionCause> causes) {
+        if (group.consumer() == null || rejectionGroups.isProvider(group.producer())) {
+            return null;
+        }
+        List<String> types = Stream.concat(
+                        Stream.of(group.type()), causes.stream().map(RejectionCause::type))
+                .filter(Objects::nonNull)
+                .toList();
+        boolean hasOtherSubscriber = contracts.freshIfAvailable().all().stream()
+                .filter(other -> !other.id().equals(group.consumer()))
+                .anyMatch(other -> types.stream().anyMatch(type -> other.subscribesTo(type, group.producer())));
+        return hasOtherSubscriber ? CONFLICT_WARNING.formatted(group.consumer()) : null;
     }
 
     /** Writes the message that asks a producer to correct one rejected event. */
-    private String writeAboutOne(Rejection rejection, Violation why, @Nullable String value) {
+    private String writeAboutOne(Rejection rejection, Violation why, @Nullable String value, @Nullable String warning) {
         String id = Objects.toString(rejection.event().abbreviated().id(), "");
         return "Your event %s was rejected: %s".formatted(id, why.detail())
                 + (value == null ? "" : " Its " + value + ".")
@@ -81,10 +121,17 @@ class IncidentDiagnosis {
                 + (why.reason().isConflict() ? "." : " with the same id.")
                 + (sampler.isBatch(rejection)
                         ? " The other events of its batch were rejected with it, so send them again too."
-                        : "");
+                        : "")
+                + (warning == null ? "" : "\n" + warning);
     }
 
-    private String writeAboutMany(Group group, long count, Rejection newest, Violation why, @Nullable String value) {
+    private String writeAboutMany(
+            Group group,
+            long count,
+            Rejection newest,
+            Violation why,
+            @Nullable String value,
+            @Nullable String warning) {
         List<String> ids = sampler.findIds(IncidentCause.of(group));
         String label = count <= IncidentEventSampler.MAX_IDS ? "Their ids" : "The first " + ids.size() + " ids";
         return "%s of your events were rejected: %s".formatted(TextFormatter.number(count), why.detail())
@@ -94,6 +141,7 @@ class IncidentDiagnosis {
                 + (sampler.isBatch(newest)
                         ? " The other events of their batches were rejected with them, so send those again too."
                         : "")
+                + (warning == null ? "" : "\n" + warning)
                 + (ids.isEmpty() ? "" : "\n\n" + label + ": " + String.join(", ", ids));
     }
 

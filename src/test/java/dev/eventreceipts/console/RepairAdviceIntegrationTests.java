@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.core.revision.ContractDirectory;
@@ -11,10 +12,13 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.schema.InvalidContractException;
 import dev.eventreceipts.fixtures.Browsers;
 import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.support.database.DatabaseClock;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -256,6 +260,82 @@ class RepairAdviceIntegrationTests {
     }
 
     @Test
+    void correctionWithTheSameIdIsRecordedAlthoughItConflictsForAnotherConsumer() throws IOException {
+        declare("strict-reader", "corrected", READS);
+        send("app", "corrected", "changes-fare", "{\"fare\": 1}");
+        send("app", "corrected", "keeps-fare", "{\"fare\": 1}");
+        assertThat(texts(openIncidentOfMissingDriver("strict-reader", "corrected"), "#contact pre")
+                        .get(0))
+                .contains("with the same ids")
+                .doesNotContain("409");
+        declare("fares", "corrected", "reads: [{ field: fare, type: integer }]");
+        send("app", "corrected", "changes-fare", "{\"fare\": 1}");
+        send("app", "corrected", "keeps-fare", "{\"fare\": 1}");
+
+        assertThat(texts(openIncidentOfMissingDriver("strict-reader", "corrected"), "#contact pre")
+                        .get(0))
+                .contains(
+                        "with the same ids",
+                        "A correction gets 409 if it changes what that consumer reads or filters by.",
+                        "strict-reader records the correction nevertheless, so it needs no new id.");
+
+        Response kept = send("app", "corrected", "keeps-fare", "{\"fare\": 1, \"driverId\": \"ada\"}");
+        Response changed = send("app", "corrected", "changes-fare", "{\"fare\": 2, \"driverId\": \"bob\"}");
+        assertThat(kept.status()).isEqualTo(201);
+        assertThat(changed.status()).isEqualTo(409);
+        ReceiverClient operator = running.client().asOperator("ada", "ada-password");
+        assertThat(operator.get("/receipts?consumer=strict-reader").items())
+                .map(receipt -> receipt.at("/projection/driverId").asString())
+                .containsExactlyInAnyOrder("ada", "bob");
+        running.runTasksOf("RejectionResolver");
+        await().untilAsserted(() -> assertThat(operator.get("/rejections?consumer=strict-reader&resolution=open")
+                        .items())
+                .isEmpty());
+    }
+
+    @Test
+    void adviceForOneEventWarnsOfTheConflictOnlyIfTheOtherConsumerGetsItsProducersEvents() throws IOException {
+        declare("lonely", "single", READS);
+        declare("neighbour", "single", "from: [kiosk]");
+        send("app", "single", "single", "{}");
+        assertThat(texts(openIncidentOfMissingDriver("lonely", "single"), "#contact pre")
+                        .get(0))
+                .endsWith("with the same id.");
+
+        declare("neighbour", "single", "from: [app]");
+
+        assertThat(texts(openIncidentOfMissingDriver("lonely", "single"), "#contact pre")
+                        .get(0))
+                .endsWith("lonely records the correction nevertheless, so it needs no new id.");
+    }
+
+    @Test
+    void adviceWarnsOfTheConflictIfAnotherConsumerSubscribesToAnyTypeOfTheIncident() throws IOException {
+        declare("rides", "ride.*", READS);
+        declare("endings", "ride.ended", "");
+        send("app", "ride.begun", "begun", "{}");
+        send("app", "ride.ended", "ended", "{}");
+
+        assertThat(texts(openIncidentOfMissingDriver("rides", "ride.begun"), "#contact pre")
+                        .get(0))
+                .contains("begun, ended", "A correction gets 409");
+    }
+
+    @Test
+    void adviceForAViolatedSchemaWarnsOfTheConflictForAnotherConsumer() throws IOException {
+        Files.writeString(Path.of(CONTRACTS.path(), "fare.json"), "{\"required\": [\"fare\"]}");
+        declare("validating", "validated", "accepts: [{ version: 1, schema: fare.json }]");
+        declare("lenient", "validated", "");
+        send("app", "validated", "validated", FIRST_VERSION);
+
+        HtmlPage page = open(
+                "/console/incident?reason=data-violates-schema&schemaVersion=1&producer=app&consumer=validating&type=validated");
+
+        assertThat(page.getElementById("fix").asNormalizedText())
+                .contains("with the same ids", "A correction gets 409", "validating records the correction");
+    }
+
+    @Test
     void consumerWithoutATargetCountsTheEventsOfAReplay() throws IOException {
         declare("counted", "counted", READS);
         send("app", "counted", "c-1", FIRST_VERSION);
@@ -315,6 +395,11 @@ class RepairAdviceIntegrationTests {
         return open(
                 "/console/incident?reason=schema-version-not-accepted&schemaVersion=3&producer=app&consumer=%1$s&type=%1$s"
                         .formatted(name));
+    }
+
+    private static HtmlPage openIncidentOfMissingDriver(String consumer, String type) throws IOException {
+        return open("/console/incident?reason=missing-data-driverId&schemaVersion=1&producer=app&consumer=%s&type=%s"
+                .formatted(consumer, type));
     }
 
     private static HtmlPage open(String path) throws IOException {
