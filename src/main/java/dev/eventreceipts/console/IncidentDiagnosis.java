@@ -3,11 +3,13 @@ package dev.eventreceipts.console;
 import dev.eventreceipts.console.Diagnosis.Analysis;
 import dev.eventreceipts.console.Diagnosis.Fix;
 import dev.eventreceipts.console.Diagnosis.Steps;
+import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionCause;
 import dev.eventreceipts.core.revision.ContractRegistry;
@@ -17,6 +19,7 @@ import dev.eventreceipts.support.host.Host;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -27,8 +30,14 @@ class IncidentDiagnosis {
 
     private static final String CONFLICT_WARNING = """
             Another consumer may have recorded the first content. A correction gets 409 if it changes what that \
-            consumer reads or filters by. %s records the correction nevertheless, so it needs no new id.""";
+            consumer reads or filters by, and does not reach that consumer. %s records the correction nevertheless, \
+            so it needs no new id.""";
 
+    private static final String TAKEN_ID_WARNING = """
+            %s has recorded or filtered the newest event earlier, so its correction gets 409. A new id may repeat the \
+            effect of another consumer, so the receiving team must apply the correction by hand.""";
+
+    private final ReceiptRepository receipts;
     private final RejectionGroupService rejectionGroups;
     private final IncidentEventSampler sampler;
     private final RejectionDiagnosis diagnosis;
@@ -37,12 +46,14 @@ class IncidentDiagnosis {
     private final Host host;
 
     IncidentDiagnosis(
+            ReceiptRepository receipts,
             RejectionGroupService rejectionGroups,
             IncidentEventSampler sampler,
             RejectionDiagnosis diagnosis,
             PayloadComparison comparison,
             ContractRegistry contracts,
             Host host) {
+        this.receipts = receipts;
         this.rejectionGroups = rejectionGroups;
         this.sampler = sampler;
         this.diagnosis = diagnosis;
@@ -74,7 +85,7 @@ class IncidentDiagnosis {
             Rejection newest) {
         Analysis analysis = analyze(group, contract, newest);
         String value = diagnosis.value(newest, analysis.why());
-        String warning = analysis.isConflict() ? null : warnOfConflict(group, causes);
+        String warning = analysis.isConflict() ? null : warnOfConflict(group, causes, newest);
         String message = null;
         if (analysis.byProducer()) {
             // If only a replay has made this event a conflict, the incident's other events must keep their ids.
@@ -98,7 +109,7 @@ class IncidentDiagnosis {
      * the other consumer's effect. Returns null if no other consumer can have recorded the rejected content, and for a
      * provider, which sends no corrections.
      */
-    private @Nullable String warnOfConflict(Group group, List<RejectionCause> causes) {
+    private @Nullable String warnOfConflict(Group group, List<RejectionCause> causes, Rejection newest) {
         if (group.consumer() == null || rejectionGroups.isProvider(group.producer())) {
             return null;
         }
@@ -109,7 +120,15 @@ class IncidentDiagnosis {
         boolean hasOtherSubscriber = contracts.freshIfAvailable().all().stream()
                 .filter(other -> !other.id().equals(group.consumer()))
                 .anyMatch(other -> types.stream().anyMatch(type -> other.subscribesTo(type, group.producer())));
-        return hasOtherSubscriber ? CONFLICT_WARNING.formatted(group.consumer()) : null;
+        if (!hasOtherSubscriber) {
+            return null;
+        }
+        UUID receiptId = Ids.receiptId(
+                Objects.toString(newest.event().source(), ""),
+                Objects.toString(newest.event().id(), ""),
+                group.consumer());
+        return (receipts.findById(receiptId).isPresent() ? TAKEN_ID_WARNING : CONFLICT_WARNING)
+                .formatted(group.consumer());
     }
 
     /** Writes the message that asks a producer to correct one rejected event. */

@@ -55,7 +55,10 @@ class ConsumerPageBrowserTests {
     static void start() throws IOException {
         target = new WebServer(ConsumerPageBrowserTests::answer);
         ContractDirectory contracts = new ContractDirectory();
-        contracts.write("1", CONTRACT.formatted("billing", "invoice.paid") + "deliver-to: books");
+        contracts.write(
+                "1",
+                CONTRACT.formatted("billing", "invoice.paid")
+                        + "deliver-to: books\norder: { key: subject, mode: once }");
         contracts.write("2", CONTRACT.formatted("archive", "invoice.sent") + "deliver-to: files");
         contracts.write("3", CONTRACT.formatted("reports", "invoice.paid"));
         contracts.write("4", CONTRACT.formatted("audit", "invoice.paid"));
@@ -91,7 +94,7 @@ class ConsumerPageBrowserTests {
 
     private static void send(String id, String type, int version, String member) {
         Map<String, String> headers =
-                EventBuilder.order().id(id).type(type).time(TIME).headers();
+                EventBuilder.order().id(id).type(type).subject(id).time(TIME).headers();
         running.client().post("/events", headers, "{\"schemaVersion\":%d,%s}".formatted(version, member));
     }
 
@@ -118,6 +121,15 @@ class ConsumerPageBrowserTests {
         open(BILLING);
 
         assertThat(texts("[value=RETRY]")).containsExactly("Retry all");
+    }
+
+    @Test
+    void warningBeforeADismissalFitsIntoThePage() {
+        open(EVENT + "failed");
+
+        assertThat(texts(".act > small").get(0)).contains("choose Confirm");
+        assertThat(browser.executeScript("return document.documentElement.scrollWidth <= window.innerWidth"))
+                .isEqualTo(true);
     }
 
     @Test

@@ -276,7 +276,7 @@ class RepairAdviceIntegrationTests {
                         .get(0))
                 .contains(
                         "with the same ids",
-                        "A correction gets 409 if it changes what that consumer reads or filters by.",
+                        "A correction gets 409 if it changes what that consumer reads or filters by,",
                         "strict-reader records the correction nevertheless, so it needs no new id.");
 
         Response kept = send("app", "corrected", "keeps-fare", "{\"fare\": 1, \"driverId\": \"ada\"}");
@@ -291,6 +291,25 @@ class RepairAdviceIntegrationTests {
         await().untilAsserted(() -> assertThat(operator.get("/rejections?consumer=strict-reader&resolution=open")
                         .items())
                 .isEmpty());
+    }
+
+    @Test
+    void correctionIsNotPromisedToAConsumerThatHasFilteredTheEvent() throws IOException {
+        declare("widened", "widening", READS + "when: [/fare=2]");
+        declare("bystander", "widening", "");
+        send("app", "widening", "widening", "{\"fare\": 1}");
+        declare("widened", "widening", READS);
+        ReceiverClient operator = running.client().asOperator("ada", "ada-password");
+        operator.postJson("/replays", """
+                {"events": {"consumer": "widened"}}""");
+        await().until(() ->
+                !operator.get("/rejections?consumer=widened").items().isEmpty());
+
+        assertThat(texts(openIncidentOfMissingDriver("widened", "widening"), "#contact pre")
+                        .get(0))
+                .contains("apply the correction by hand")
+                .doesNotContain("nevertheless");
+        assertThat(send("app", "widening", "widening", FIRST_VERSION).status()).isEqualTo(409);
     }
 
     @Test

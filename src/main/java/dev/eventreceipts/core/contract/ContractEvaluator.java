@@ -114,6 +114,9 @@ final class ContractEvaluator {
             return null;
         }
         ObjectNode values = JsonNodeFactory.instance.objectNode();
+        if (!accepted.adapt().isEmpty()) { // An equal value of another version may then have another meaning.
+            values.put("adapted version", accepted.label());
+        }
         List<JsonPointer> places = new ArrayList<>();
         part.reads().forEach(field -> places.addAll(accepted.placesOf(field)));
         for (Condition condition : part.when()) {

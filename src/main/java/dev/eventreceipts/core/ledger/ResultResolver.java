@@ -31,6 +31,11 @@ final class ResultResolver {
             Reason.IDENTITY_CONFLICT,
             "This source and id are recorded with other content. A new event needs a new id.");
 
+    private static final Violation CONFLICT_WITH_EFFECT = new Violation(
+            Reason.IDENTITY_CONFLICT,
+            "This source and id are recorded with other content. Another consumer has accepted this content and would"
+                    + " process it again, so do not send it with a new id.");
+
     private final KnownReceipts known;
     private final Function<UUID, Candidate.@Nullable Valid> firstDeliveryOf;
 
@@ -100,11 +105,17 @@ final class ResultResolver {
                 rejections.add(new RejectionDetails(
                         DeliveryState.CONTRACT_UPDATE_REQUIRED, verdict.consumer(), rejected.violations()));
             } else {
-                rejections.add(new RejectionDetails(DeliveryState.REJECTED, verdict.consumer(), List.of(CONFLICT)));
+                rejections.add(new RejectionDetails(
+                        DeliveryState.REJECTED, verdict.consumer(), List.of(explainConflict(candidate))));
             }
         }
         rejections.sort(Comparator.comparing(RejectionDetails::state));
         return new RecordingResult(candidate.event().summary(), entries, rejections);
+    }
+
+    private Violation explainConflict(Candidate.Valid candidate) {
+        boolean hasEffect = known.withContentOf(candidate).stream().anyMatch(receipt -> !receipt.isFiltered());
+        return hasEffect ? CONFLICT_WITH_EFFECT : CONFLICT;
     }
 
     private boolean countsAsDuplicate(Candidate.Valid candidate, KnownReceipt receipt, Verdict verdict) {

@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
 /** Compares a candidate contract with the current one of the same consumer, event by event. */
 final class Comparison {
 
-    private static final String FILTERED_TODAY = "are filtered today";
-    private static final String NOT_SUBSCRIBED_TODAY = "are not subscribed to today";
-
     private final ConsumerContract candidate;
     private final @Nullable ConsumerContract current;
 
@@ -60,7 +57,7 @@ final class Comparison {
      */
     private final Map<String, Long> lost = new TreeMap<>();
 
-    /** The opposite of {@link #lost}, with reasons such as {@link #FILTERED_TODAY}. It is empty for a new consumer. */
+    /** The opposite of {@link #lost}, with reasons such as "are filtered today". It is empty for a new consumer. */
     private final Map<String, Long> gained = new TreeMap<>();
 
     /**
@@ -136,9 +133,9 @@ final class Comparison {
             return;
         }
         if (now == null) {
-            gained.merge(NOT_SUBSCRIBED_TODAY, 1L, Long::sum);
+            gained.merge("are not subscribed to today", 1L, Long::sum);
         } else if (isFiltered(now)) {
-            gained.merge(FILTERED_TODAY, 1L, Long::sum);
+            gained.merge("are filtered today", 1L, Long::sum);
         } else if (current.deliverTo() == null && candidate.deliverTo() != null) {
             gained.merge("go nowhere today", 1L, Long::sum);
         }
@@ -188,11 +185,13 @@ final class Comparison {
         if (gained.isEmpty()) {
             return "";
         }
-        String text = String.format(
-                Locale.US, " %,d more events would reach %s: %s.", sum(gained), destinationOf(candidate), list(gained));
-        return gained.containsKey(FILTERED_TODAY)
-                ? text + " Events that were filtered before the deployment arrive only if you replay their period."
-                : text;
+        return String.format(
+                Locale.US,
+                " %,d more events would reach %s: %s. Those that have arrived before the deployment reach it only if you"
+                        + " replay their period.",
+                sum(gained),
+                destinationOf(candidate),
+                list(gained));
     }
 
     private static String destinationOf(ConsumerContract contract) {
@@ -342,7 +341,12 @@ final class Comparison {
         }
         return new CompatibilityReport(
                 verdict,
-                summary + describeConsumer() + describeOrder() + changesOfMeaning() + adviseResultVersion(),
+                summary
+                        + describeConsumer()
+                        + describeOrder()
+                        + describeCopies()
+                        + changesOfMeaning()
+                        + adviseResultVersion(),
                 newlyAccepted,
                 stillRejected,
                 newlyRejected,
@@ -383,30 +387,32 @@ final class Comparison {
         return text;
     }
 
-    /** Describes a change of the order and, for the mode {@code once}, how many copies each contract skips. */
     private String describeOrder() {
-        if (current == null) {
-            return changesOnce()
-                    ? " With the mode once, %s events would be skipped as copies."
-                            .formatted(describeCopies(candidate, candidateCopies))
-                    : "";
-        }
-        if (Objects.equals(current.order(), candidate.order())) {
+        if (current == null || Objects.equals(current.order(), candidate.order())) {
             return "";
         }
         String text =
                 " The order changes from %s to %s.".formatted(describe(current.order()), describe(candidate.order()));
-        if (changesOnce()) {
-            text += " With that order, %s events would be skipped as copies, against %s with the active one."
-                    .formatted(describeCopies(candidate, candidateCopies), describeCopies(current, currentCopies));
-            text += " After the change, earlier events no longer count for the mode once, so a copy of a delivered"
-                    + " event would be delivered again.";
+        return changesOnce()
+                ? text
+                        + " After the change, earlier events do not count for the mode once, so a copy of a delivered event would be delivered again."
+                : text;
+    }
+
+    /** Says how many copies each contract skips. A changed pointer or filter can change that under the same order. */
+    private String describeCopies() {
+        if (!changesOnce() && currentCopies.count() == candidateCopies.count()) {
+            return "";
         }
-        return text;
+        String text =
+                " Of the accepted events, %s would be skipped as copies".formatted(format(candidate, candidateCopies));
+        return current == null
+                ? text + "."
+                : text + ", against %s with the active contract.".formatted(format(current, currentCopies));
     }
 
     /** A sample may have only one of two events with the same key, so it gives a lower bound. */
-    private String describeCopies(ConsumerContract contract, CopyCounter copies) {
+    private String format(ConsumerContract contract, CopyCounter copies) {
         return String.format(Locale.US, complete || !contract.skipsCopies() ? "%,d" : "at least %,d", copies.count());
     }
 

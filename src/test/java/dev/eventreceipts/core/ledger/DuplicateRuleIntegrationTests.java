@@ -99,6 +99,20 @@ class DuplicateRuleIntegrationTests {
     }
 
     @Test
+    void equalRawValuesOfAFilteredEventDifferIfAnAdapterConvertsThem() {
+        CONTRACTS.write("orders", """
+                id: orders
+                types: ['*']
+                when: [subject=none]
+                accepts: [{ version: 1 }, { version: 2, adapt: [{ field: amount, multiply: 100 }] }]
+                reads: [{ field: amount, type: integer }]""");
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
+        assertThat(send("{'schemaVersion':1,'amount':5}", "urn:first").status()).isEqualTo(201);
+
+        assertThat(send("{'schemaVersion':2,'amount':5}", "urn:first").status()).isEqualTo(409);
+    }
+
+    @Test
     void filteredDataInWhichNoFieldCanBeFoundIsComparedAsAWhole() {
         read("sku", "subject=none");
         assertThat(send("'sku=a'", "urn:first").status()).isEqualTo(201);

@@ -76,6 +76,28 @@ class ResultResolverTests {
     }
 
     @Test
+    void conflictAdvisesANewIdOnlyIfThatWouldRepeatNoEffect() {
+        Candidate.Valid correction =
+                with(request("1", "lost"), accepted("orders@1", "lost"), accepted("billing@1", "lost"));
+        Verdict.Accepted billing = correction.acceptances().get(1);
+        KnownReceipts known = known(List.of(correction));
+        known.add(new NewReceipt(correction, billing, Ids.eventKey(NOW, correction.contentHash()), null, NOW)
+                .asRecorded());
+
+        RecordingResult result =
+                ResultResolver.forDeliveries(known, WINNERS::get, NOW).decide(correction);
+
+        assertThat(result.rejections().get(0).violations().get(0).detail()).contains("do not send it with a new id");
+        assertThat(decide(request("1", "lost"))
+                        .rejections()
+                        .get(0)
+                        .violations()
+                        .get(0)
+                        .detail())
+                .endsWith("A new event needs a new id.");
+    }
+
+    @Test
     void replayCountsNoDuplicates() {
         Candidate.Valid again = paid("1");
         ResultResolver decisions = ResultResolver.forReplay(known(List.of(again)), WINNERS::get);

@@ -107,9 +107,22 @@ class ComparisonTests {
                 "lost");
 
         assertThat(report.summary())
-                .contains("%d events would be skipped as copies, against %d with the active".formatted(then, now));
+                .contains("%d would be skipped as copies, against %d with the active".formatted(then, now));
         assertThat(report.readDifferently().count()).isEqualTo(Math.abs(then - now));
         assertThat(report.verdict()).isEqualTo(Result.BREAKING);
+    }
+
+    @Test
+    void copiesAreReportedIfOnlyThePointerOfTheKeyChanges() {
+        String once = ORDERS + "deliver-to: billing\norder: { key: status, mode: once }";
+        Comparison comparison = new Comparison(read(once.replace("string }", "string, pointer: /shop }")), read(once));
+
+        for (String status : List.of("paid", "sent")) {
+            comparison.addAccepted(event(status, 1, """
+                    {"status":"%s","shop":"a"}""".formatted(status)), null, "/events");
+        }
+
+        assertThat(comparison.report().summary()).contains("1 would be skipped as copies, against 0");
     }
 
     @Test
@@ -125,7 +138,7 @@ class ComparisonTests {
             comparison.addAccepted(builder.json(paid).build(), null, "/events");
         }
 
-        assertThat(comparison.report().summary()).contains("at least 1 events would be skipped as copies.");
+        assertThat(comparison.report().summary()).contains("at least 1 would be skipped as copies.");
         assertThat(comparison.report().verdict()).isEqualTo(Result.NO_DIFFERENCE_IN_SAMPLE);
     }
 
@@ -155,7 +168,8 @@ class ComparisonTests {
 
         comparison.addAccepted(event("evt-1", 1, "{}"), "shop", "/events");
 
-        assertThat(comparison.report().summary()).contains("1 more events would reach billing: 1 " + reason + ".");
+        assertThat(comparison.report().summary())
+                .contains("1 more events would reach billing: 1 " + reason + ".", "replay their period");
         assertThat(comparison.report().verdict()).isEqualTo(Result.COMPATIBLE);
     }
 
@@ -260,7 +274,7 @@ class ComparisonTests {
         Comparison comparison =
                 new Comparison(contract("types:", order.formatted(after)), contract("types:", order.formatted(before)));
 
-        assertThat(comparison.report().summary().contains("earlier events no longer count"))
+        assertThat(comparison.report().summary().contains("earlier events do not count"))
                 .isEqualTo(isReported);
     }
 

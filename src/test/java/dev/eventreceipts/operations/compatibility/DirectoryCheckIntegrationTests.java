@@ -346,12 +346,10 @@ class DirectoryCheckIntegrationTests {
         }
     }
 
-    /**
-     * Avro's parser follows a reference to a later record. A reference to an earlier one is followed only afterwards.
-     */
+    /** Each record refers to the next or to the previous one. */
     @ParameterizedTest
-    @CsvSource({"20000, 1, 0", "60, -1, 400"})
-    void longChainOfAvroRecordsIsRefused(int records, int step, int arraysBetween) {
+    @CsvSource({"20000, 1, 0, 2000 records", "20000, -1, 0, 2000 records", "60, -1, 400, too long a chain"})
+    void longChainOfAvroRecordsIsRefused(int records, int step, int arraysBetween, String problem) {
         String record = """
                 {"type":"record","name":"R%d","fields":[{"name":"next","type":%s"%s"%s}]}""";
         StringJoiner union = new StringJoiner(",", "[", "]");
@@ -364,7 +362,7 @@ class DirectoryCheckIntegrationTests {
         files.put("audit.yml", AUDIT.replace(" }", ", accepts: [{ version: 1, avro: a.avsc, avro-id: 1 }] }"));
 
         assertThat(check("").line()).isEqualTo("400  invalid-contract");
-        assertThat(check("").at("/detail")).contains("too long a chain");
+        assertThat(check("").at("/detail")).contains(problem);
     }
 
     @Test
