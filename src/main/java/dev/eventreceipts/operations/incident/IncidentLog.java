@@ -28,15 +28,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 import org.springframework.util.StringUtils;
 
 /**
- * Logs one warning when an incident opens or becomes critical, and one line when it closes. The warning about
- * rejections also names an event, what is wrong with it, and the file or method that rejects it. The first event of an
- * {@linkplain UnhandledTypePolicy unhandled type} is not an incident, but is described in the same way at level INFO.
+ * Logs one line when an incident opens, becomes critical or closes. A critical incident is logged as an error, because
+ * error trackers such as Sentry ignore warnings by default. The line about rejections also names an event, what is
+ * wrong with it, and the file or method that rejects it. The first event of an {@linkplain UnhandledTypePolicy
+ * unhandled type} is not an incident, but is described in the same way at level INFO.
  *
  * <p>Senders choose types and versions, so they can cause any number of incidents. The log is therefore rate-limited,
  * for each subject separately, so that a flood of other incidents does not hide a consumer's own.
@@ -100,7 +102,8 @@ class IncidentLog {
                     .flatMap(rejections::findById)
                     .map(first -> " " + describe(first))
                     .orElse("");
-            log.warn("{}", printable(incident.announcement(isNew) + example));
+            log.atLevel(incident.isCritical() ? Level.ERROR : Level.WARN)
+                    .log("{}", printable(incident.announcement(isNew) + example));
         }
     }
 

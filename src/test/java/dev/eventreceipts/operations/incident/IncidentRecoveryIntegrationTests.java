@@ -194,6 +194,7 @@ class IncidentRecoveryIntegrationTests {
         passTime("outbox", "first_failed_at", "first_failed_at is not null");
         passTime("rejection", "first_seen_at", "true");
         assertThat(awaitReport("Incident is now critical: " + title)).contains("No event succeeds.");
+        assertLogged("ERROR", "Incident is now critical: " + title);
         eventually(() -> assertThat(instances)
                 .allSatisfy(each -> assertThat(
                                 asAda(each).get("/actuator/prometheus").text())
@@ -321,6 +322,7 @@ class IncidentRecoveryIntegrationTests {
     private HtmlPage awaitOpened(String title, String kind, String severity, String subject) throws IOException {
         reported.add(title);
         awaitReport("Incident opened: " + title);
+        assertLogged(severity.equals("critical") ? "ERROR" : "WARN", "Incident opened: " + title);
         for (RunningReceiver each : instances) {
             assertThat(asAda(each).get("/incidents").items())
                     .map(item -> item.path("title").asString())
@@ -330,6 +332,13 @@ class IncidentRecoveryIntegrationTests {
                             .formatted(kind, severity, subject));
         }
         return follow(title);
+    }
+
+    private void assertLogged(String level, String text) {
+        assertThat(log.getOut().lines().filter(line -> line.contains(text)))
+                .singleElement()
+                .asString()
+                .contains(" " + level + " ");
     }
 
     private String awaitClosed(String title) {

@@ -136,7 +136,7 @@ class UnhandledTypesIntegrationTests {
             assertThat(metric("open")).isZero();
             assertThat(log)
                     .containsPattern("INFO.*No consumer subscribes to")
-                    .doesNotContainPattern("WARN.*(subscribes|incidents)");
+                    .doesNotContainPattern("(WARN|ERROR).*(subscribes|incidents)");
         }
 
         @Test

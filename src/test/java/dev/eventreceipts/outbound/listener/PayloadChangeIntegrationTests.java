@@ -514,8 +514,9 @@ class PayloadChangeIntegrationTests {
         await().until(condition);
     }
 
+    /** The line is an error if earlier tests have left the shared consumer without a recent success. */
     private static String awaitWarning(CapturedOutput log, String event) {
-        return awaitLine(log, "WARN", event);
+        return awaitLine(log, "WARN|ERROR", event);
     }
 
     private static String awaitLine(CapturedOutput log, String level, String event) {
@@ -523,7 +524,7 @@ class PayloadChangeIntegrationTests {
         eventually(() -> log.getOut().contains(rejection));
         List<String> lines =
                 log.getOut().lines().filter(line -> line.contains(rejection)).toList();
-        assertThat(lines).singleElement().asString().contains(level);
+        assertThat(lines).singleElement().asString().containsPattern(level);
         return lines.get(0);
     }
 
