@@ -131,9 +131,24 @@ final class ShapeFactory {
             return known;
         }
         initialize(type.getRawClass());
-        Shape shape = inspect(type, reading);
-        visited.put(visit, shape);
-        return shape;
+        try {
+            Shape shape = inspect(type, reading);
+            visited.put(visit, shape);
+            return shape;
+        } catch (IllegalArgumentException | JacksonException e) {
+            // The failure would name an internal part of the generated class, which nobody can change.
+            Assert.isTrue(
+                    reading != Reading.SELECTED || !isProtobufMessage(type.getRawClass()),
+                    () ->
+                            "%s is a Protobuf class, which Jackson cannot read. Take a record with the fields that you need instead"
+                                    .formatted(type.toCanonical()));
+            throw e;
+        }
+    }
+
+    private static boolean isProtobufMessage(Class<?> type) {
+        return ClassUtils.getAllInterfacesForClassAsSet(type).stream()
+                .anyMatch(each -> each.getName().startsWith("com.google.protobuf.Message"));
     }
 
     private Shape inspect(JavaType type, Reading enclosing) {
@@ -454,7 +469,8 @@ final class ShapeFactory {
                 reading == Reading.SELECTED,
                 label
                         + " is inside a value that Jackson reads as a whole, such as a polymorphic type. Move it to a plain record around that value."
-                        + " Jackson also reads objects as a whole with ACCEPT_CASE_INSENSITIVE_PROPERTIES, and lists with ACCEPT_SINGLE_VALUE_AS_ARRAY");
+                        + " Jackson also reads lists as a whole with ACCEPT_SINGLE_VALUE_AS_ARRAY, and objects with ACCEPT_CASE_INSENSITIVE_PROPERTIES."
+                        + " For names such as OrderId, annotate each record with @JsonNaming(UpperCamelCaseStrategy.class) instead of that setting");
     }
 
     private static boolean isJsonPointer(String value) {

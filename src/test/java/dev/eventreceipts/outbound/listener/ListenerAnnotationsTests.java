@@ -50,8 +50,10 @@ import org.springframework.beans.BeanUtils;
 import org.springframework.context.support.GenericApplicationContext;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
+import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.annotation.JsonNaming;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Placeholders, Jackson's names and constraints are obeyed, and a misplaced {@code @At} fails startup. */
 @SuppressWarnings("unused") // The listeners are found by their annotations.
@@ -319,6 +321,47 @@ class ListenerAnnotationsTests {
         assertThatExceptionOfType(InvalidSetupException.class)
                 .isThrownBy(() -> find(BeanUtils.instantiateClass(type)))
                 .withMessageContainingAll(type.getName() + ".listen", message);
+    }
+
+    @Test
+    void protobufClassGetsTheAdviceToTakeARecord() {
+        assertThatExceptionOfType(InvalidSetupException.class)
+                .isThrownBy(() -> find(new Reads<com.google.protobuf.Api>() {}))
+                .withMessageContainingAll("com.google.protobuf.Api is a Protobuf class", "Take a record")
+                .withMessageNotContaining("constructor");
+    }
+
+    record Parcel(String parcelId, @At("/Carrier/Name") String carrier) {}
+
+    @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
+    record NamedParcel(String parcelId, @At("/Carrier/Name") String carrier) {}
+
+    @Test
+    void atWithCaseInsensitivePropertiesGetsTheAdviceToUseANamingStrategy() {
+        application.registerBean(
+                JsonMapper.class,
+                () -> JsonMapper.builder()
+                        .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
+                        .build());
+
+        assertThatExceptionOfType(InvalidSetupException.class)
+                .isThrownBy(() -> find(new Reads<Parcel>() {}))
+                .withMessageContaining("@JsonNaming(UpperCamelCaseStrategy.class) instead of that setting");
+    }
+
+    static class Parcels {
+        @WebhookListener(id = "parcels", type = "*", key = "parcelId")
+        void on(NamedParcel parcel) {}
+    }
+
+    @Test
+    void upperCamelCaseFindsTheKeyAndIgnoresUnreadFields() {
+        var verdict = (Verdict.Accepted) verdict(new Parcels(), """
+                {"ParcelId":"p-1","Carrier":{"Name":"post"},"Attempt":2}""");
+
+        assertThat(verdict.key().value()).isEqualTo("p-1");
+        assertThat(verdict.readValues().values()).hasToString("""
+                {"parcelId":"p-1","carrier":"post"}""");
     }
 
     private static ConsumerContract readByOtherInstance(Listener listener) {

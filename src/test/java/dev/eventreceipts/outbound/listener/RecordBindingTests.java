@@ -326,6 +326,28 @@ class RecordBindingTests {
                         "Tree[kind=CARD, children=[null, Tree[kind=OTHER, children=[], any=null]], any={a=null, b=[c]}]");
     }
 
+    record Meta(@Nullable String orderId) {}
+
+    record NamedMeta(@JsonProperty("orderId") @Nullable String orderId) {}
+
+    record WithMetadata(Meta metadata) {}
+
+    record WithNamedMetadata(NamedMeta metadata) {}
+
+    record WithMap(Map<String, String> metadata) {}
+
+    /** The keys of Stripe's metadata are the user's own, so they need not be in snake case. */
+    @Test
+    void keyOfMetadataInCamelCaseIsReadWithItsJsonNameOrInAMap() {
+        String object = """
+                {"metadata":{"orderId":"o-2"}}""";
+
+        assertThat(accept(WithMetadata.class, object).value()).isEqualTo(new WithMetadata(new Meta(null)));
+        assertThat(accept(WithNamedMetadata.class, object).value())
+                .isEqualTo(new WithNamedMetadata(new NamedMeta("o-2")));
+        assertThat(accept(WithMap.class, object).value()).isEqualTo(new WithMap(Map.of("orderId", "o-2")));
+    }
+
     record WithInterface(Optional<List<Runnable>> tasks) {}
 
     record WithName(@At("data.id") String id) {}
