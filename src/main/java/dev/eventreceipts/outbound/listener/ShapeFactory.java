@@ -138,17 +138,17 @@ final class ShapeFactory {
         } catch (IllegalArgumentException | JacksonException e) {
             // The failure would name an internal part of the generated class, which nobody can change.
             Assert.isTrue(
-                    reading != Reading.SELECTED || !isProtobufMessage(type.getRawClass()),
+                    reading != Reading.SELECTED || !isOfProtobuf(type.getRawClass()),
                     () ->
-                            "%s is a Protobuf class, which Jackson cannot read. Take a record with the fields that you need instead"
+                            "%s is a Protobuf class, which Jackson cannot read. Take a record with the fields that you need instead, and a type such as Instant or byte[] for a Timestamp or a ByteString"
                                     .formatted(type.toCanonical()));
             throw e;
         }
     }
 
-    private static boolean isProtobufMessage(Class<?> type) {
-        return ClassUtils.getAllInterfacesForClassAsSet(type).stream()
-                .anyMatch(each -> each.getName().startsWith("com.google.protobuf.Message"));
+    private static boolean isOfProtobuf(Class<?> type) {
+        return Stream.concat(Stream.of(type), ClassUtils.getAllInterfacesForClassAsSet(type).stream())
+                .anyMatch(each -> each.getName().startsWith("com.google.protobuf."));
     }
 
     private Shape inspect(JavaType type, Reading enclosing) {

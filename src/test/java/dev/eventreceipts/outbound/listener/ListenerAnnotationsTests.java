@@ -331,6 +331,15 @@ class ListenerAnnotationsTests {
                 .withMessageNotContaining("constructor");
     }
 
+    record Signed(com.google.protobuf.ByteString signature) {}
+
+    @Test
+    void protobufTypeInARecordGetsTheAdviceToTakeAPlainType() {
+        assertThatExceptionOfType(InvalidSetupException.class)
+                .isThrownBy(() -> find(new Reads<Signed>() {}))
+                .withMessageContainingAll("ByteString is a Protobuf class", "byte[]");
+    }
+
     record Parcel(String parcelId, @At("/Carrier/Name") String carrier) {}
 
     @JsonNaming(PropertyNamingStrategies.UpperCamelCaseStrategy.class)
