@@ -19,6 +19,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -118,7 +120,7 @@ class MixedTrafficIntegrationTests {
     }
 
     @Test
-    void newEventTakesOneRoundTripAndOthersTakeAtMostFour() {
+    void newEventTakesOneRoundTripADuplicateTwoAndOthersAtMostThree() {
         String recorded = newEvent("single", 1);
         post(recorded);
 
@@ -126,14 +128,83 @@ class MixedTrafficIntegrationTests {
         assertThat(countRoundTrips(201, () -> newEvent("shared", 1)))
                 .as("two consumers")
                 .isOne();
-        assertThat(countRoundTrips(200, () -> recorded)).as("duplicate").isEqualTo(4);
+        assertThat(countRoundTrips(200, () -> recorded)).as("duplicate").isEqualTo(2);
         assertThat(countRoundTrips(400, () -> newEvent("", 1))).as("invalid").isEqualTo(2);
         assertThat(countRoundTrips(422, () -> newEvent("single", 9)))
                 .as("unknown version")
                 .isEqualTo(3);
         assertThat(countRoundTrips(207, () -> batch(newEvent("single", 1), recorded, newEvent("single", 9))))
                 .as("new, duplicate and unknown version")
-                .isEqualTo(4);
+                .isEqualTo(3);
+    }
+
+    @Test
+    void insertReturnsAtMost32ExistingReceiptsAndAFurtherQueryFindsTheOthers() {
+        String[] events = Stream.generate(() -> newEvent("single", 1)).limit(33).toArray(String[]::new);
+        post(batch(events));
+
+        assertThat(countRoundTrips(200, () -> batch(Arrays.copyOf(events, 32)))).isEqualTo(2);
+        assertThat(countRoundTrips(200, () -> batch(events))).isEqualTo(3);
+    }
+
+    /** The contract now rejects the recorded event, so only the receipt shows that it is a duplicate. */
+    @Test
+    void recordedEventThatIsNowRejectedStaysADuplicateBeyondTheLimitOfTheInsert() {
+        declare("narrowed", "narrowed", "1, 2");
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
+        List<String> events = new ArrayList<>();
+        Stream.generate(() -> newEvent("narrowed", 2)).limit(40).forEach(events::add);
+        post(batch(events.toArray(String[]::new)));
+        declare("narrowed", "narrowed", "1");
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
+        events.add(newEvent("narrowed", 1));
+
+        Response response = post(batch(events.toArray(String[]::new)));
+
+        assertThat(response.status()).isEqualTo(200);
+        assertThat(response.items().findValuesAsString("status")).hasSize(41).containsOnly("200", "201");
+    }
+
+    @Test
+    void newEventIsRecordedAlthoughAnExistingReceiptOfItsGroupCannotBeMapped() throws Exception {
+        String damaged = event("damaged", "single", 1);
+        post(damaged);
+        awaitAllDelivered();
+        observer.update("update event_receipts_event set schema_version = '{' where event_id = 'damaged'");
+
+        List<Future<Response>> responses = postInOneGroup(damaged, event("undamaged", "single", 1));
+
+        assertThat(responses.get(1).get().status()).isEqualTo(201);
+        assertThat(responses.get(0).get().status()).isNotIn(200, 201);
+        observer.update("update event_receipts_event set schema_version = '1' where event_id = 'damaged'");
+    }
+
+    /** The count's commit is what proves that a standby has the receipt. */
+    @Test
+    void duplicateIsAnsweredOnlyAfterItsCountHasCommittedDurably() throws Exception {
+        String event = event("counted", "single", 1);
+        post(event);
+        observer.execute("""
+                create table counts (setting text);
+                create function note_count() returns trigger language plpgsql as $$ begin
+                    perform pg_advisory_xact_lock(146);
+                    insert into counts values (current_setting('synchronous_commit')); return null; end $$;
+                create constraint trigger note_count after update of duplicates on event_receipts_receipt
+                    initially deferred for each row execute function note_count()""");
+        Future<Response> duplicate;
+        try (Connection lock = PostgresServer.connect(url)) {
+            lock.createStatement().execute("select pg_advisory_lock(146)");
+            duplicate = producers.submit(() -> post(event));
+            await().until(() -> !observer.queryForList(
+                            "select from pg_stat_activity where datname = current_database() and wait_event = 'advisory'")
+                    .isEmpty());
+
+            assertThat(duplicate).isNotDone();
+        }
+        assertThat(duplicate.get().status()).isEqualTo(200);
+        assertThat(observer.queryForList("select setting from counts", String.class))
+                .containsExactly("on");
+        observer.execute("drop function note_count cascade");
     }
 
     @Test

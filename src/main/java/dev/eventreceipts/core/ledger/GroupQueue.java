@@ -5,8 +5,10 @@ import dev.eventreceipts.support.host.Deadline;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -20,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Hands the deliveries that wait at the same moment to a writer thread, as one group. A single delivery is written
  * immediately. Deliveries that arrive during that write form the next group.
  *
- * <p>Normally one group is written at a time, because few large groups are cheaper than many small ones. If a group is
- * held up, by a locked row or a distant database, another writer begins the next one.
+ * <p>Normally one group is inserted at a time, because few large groups are cheaper than many small ones. Another
+ * writer begins the next group while the first one finishes its duplicates and rejections, or if a group is held up by
+ * a locked row or a distant database.
  */
 final class GroupQueue {
 
@@ -37,7 +40,15 @@ final class GroupQueue {
      * This limits the wait behind a locked row or a distant database. A shorter time would also start a second thread
      * when the first merely waits for a CPU core, which gains nothing and makes the groups smaller.
      */
-    private static final Duration HELD_UP_AFTER = Duration.ofMillis(15);
+    static final Duration HELD_UP_AFTER = Duration.ofMillis(15);
+
+    /**
+     * The most groups that are written at once unless one is held up. Without this limit, a burst of duplicates of one
+     * locked receipt would occupy all writers, and new events would wait for that lock.
+     */
+    private static final int MAX_OVERLAPPING_GROUPS = 2;
+
+    private final Duration heldUpAfter;
 
     /** Guards all fields below. */
     private final Lock lock = new ReentrantLock();
@@ -46,8 +57,14 @@ final class GroupQueue {
     private final Queue<Pending> waiting = new ArrayDeque<>();
     private boolean open = true;
 
+    /** The writers that have begun a group, and have not finished it. */
+    private final Set<Thread> busyWriters = new HashSet<>();
+
     /** The writer that began the newest group; null once that group is written. */
-    private @Nullable Thread busyWriter;
+    private @Nullable Thread newestWriter;
+
+    /** Whether the newest group's insert has committed, so that only its duplicates and rejections are left. */
+    private boolean isNewestInserted;
 
     /** When another writer may begin a group although the newest one is not written yet. */
     private Deadline heldUp = Deadline.PASSED;
@@ -62,6 +79,11 @@ final class GroupQueue {
         private Pending(List<? extends Candidate> candidates) {
             this.candidates = candidates;
         }
+    }
+
+    /** @param heldUpAfter see {@link #HELD_UP_AFTER} */
+    GroupQueue(Duration heldUpAfter) {
+        this.heldUpAfter = heldUpAfter;
     }
 
     /**
@@ -116,12 +138,13 @@ final class GroupQueue {
     List<Pending> awaitGroup() {
         lock.lock();
         try {
-            if (Thread.currentThread().equals(busyWriter)) {
-                busyWriter = null;
+            busyWriters.remove(Thread.currentThread());
+            if (Thread.currentThread().equals(newestWriter)) {
+                newestWriter = null;
             }
             List<Pending> group = List.of();
             while (group.isEmpty() && (open || !waiting.isEmpty())) {
-                long nanosUntilHeldUp = busyWriter == null ? 0 : heldUp.remainingNanos();
+                long nanosUntilHeldUp = mayBeginAtOnce() ? 0 : heldUp.remainingNanos();
                 if (waiting.isEmpty()) {
                     hasWork.await();
                 } else if (nanosUntilHeldUp > 0) {
@@ -130,8 +153,10 @@ final class GroupQueue {
                     group = takeGroup();
                 }
             }
-            busyWriter = Thread.currentThread();
-            heldUp = Deadline.after(HELD_UP_AFTER);
+            busyWriters.add(Thread.currentThread());
+            newestWriter = Thread.currentThread();
+            isNewestInserted = false;
+            heldUp = Deadline.after(heldUpAfter);
             if (!waiting.isEmpty()) { // Wakes another writer, which takes the rest if this group is slow.
                 hasWork.signal();
             }
@@ -141,6 +166,23 @@ final class GroupQueue {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Notes that this writer's insert has committed, so that the next group need not wait for the rest of its work. */
+    void letNextGroupBegin() {
+        lock.lock();
+        try {
+            if (Thread.currentThread().equals(newestWriter)) {
+                isNewestInserted = true;
+                hasWork.signal();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean mayBeginAtOnce() {
+        return newestWriter == null || (isNewestInserted && busyWriters.size() < MAX_OVERLAPPING_GROUPS);
     }
 
     private List<Pending> takeGroup() {

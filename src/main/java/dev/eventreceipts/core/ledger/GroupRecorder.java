@@ -17,13 +17,15 @@ import java.util.UUID;
  * Records the deliveries that waited at the same moment, in two steps:
  *
  * <ol>
- *   <li>{@link #insertReceipts} inserts all receipts that do not exist yet. A new event needs nothing more.
+ *   <li>{@link #insertReceipts} inserts all receipts that do not exist yet. A new event needs nothing more. On
+ *       PostgreSQL, the same statement also reads the receipts that exist already.
  *   <li>{@link #recordRemaining} compares the other events with the existing receipts, counts the duplicates, and
  *       stores the rejections.
  * </ol>
  *
  * <p>On PostgreSQL, each statement commits by itself, unless the caller has begun a transaction. New events can
- * therefore be answered between the steps.
+ * therefore be answered between the steps. A duplicate is answered only after the second step, because the durable
+ * commit of its count proves that the receipt is durable too.
  *
  * <p>Receipts are always written before rejections, and rows in the order of their ids. Groups can therefore wait for
  * one another, but never deadlock.
@@ -35,6 +37,15 @@ final class GroupRecorder {
     private final ReceiptTable receiptTable;
     private final RejectionStore rejectionStore;
     private final ReceiptInserter inserter;
+
+    /**
+     * What the first step passes to the second.
+     *
+     * @param inserted the receipts that the group has inserted
+     * @param existing receipts that the insert has read, and that are not compared with the group's events yet
+     * @param searchedIds the receipts that need no further query, because they are in {@code existing} if they exist
+     */
+    record FirstStep(KnownReceipts inserted, List<KnownReceipt> existing, Set<UUID> searchedIds) {}
 
     GroupRecorder(
             SqlWriter writer,
@@ -57,19 +68,22 @@ final class GroupRecorder {
     /**
      * Inserts a receipt for each consumer that accepts an event, unless it exists. The whole group shares one insert,
      * because several inserts could reorder a batch. Nothing is inserted if any candidate has a tombstone.
-     *
-     * @return the inserted receipts
      */
-    KnownReceipts insertReceipts(List<? extends Candidate> group) {
+    FirstStep insertReceipts(List<? extends Candidate> group) {
         inserter.assignTimesInOrder(group);
         List<Candidate.Valid> events = validAmong(group);
         List<UUID> tombstoneIds = group.stream()
                 .flatMap(candidate -> candidate.tombstoneIds().stream())
                 .toList();
         KnownReceipts inserted = new KnownReceipts(events);
-        inserter.tryInsert(proposeMissing(events, inserted).values(), tombstoneIds)
-                .forEach(inserted::add);
-        return inserted;
+        Map<UUID, NewReceipt> proposed = proposeMissing(events, inserted);
+        Set<UUID> receiptIds = receiptIdsOf(events);
+
+        InsertResult result = inserter.tryInsert(proposed.values(), tombstoneIds, receiptIds, inserted);
+
+        // If a proposed receipt was neither inserted nor read, a concurrent delivery has just inserted it.
+        receiptIds.removeAll(proposed.keySet());
+        return new FirstStep(inserted, result.existing(), result.hasAllExisting() ? receiptIds : Set.of());
     }
 
     /** Whether the candidate has a consumer, and has itself inserted the receipt of every subscribed consumer. */
@@ -81,22 +95,26 @@ final class GroupRecorder {
     }
 
     /** Returns the results of {@linkplain #isNewEvent new events}, without using the database. */
-    List<RecordingResult> resultsOfNewEvents(List<Candidate> events, KnownReceipts inserted) {
-        ResultResolver resolver = ResultResolver.forDeliveries(inserted, inserter::firstDeliveryOf, now);
+    List<RecordingResult> resultsOfNewEvents(List<Candidate> events, FirstStep first) {
+        ResultResolver resolver = ResultResolver.forDeliveries(first.inserted(), inserter::firstDeliveryOf, now);
         return events.stream().map(resolver::decide).toList();
     }
 
     /**
      * Finishes the candidates that are not answered yet, and returns their results in the same order.
      *
-     * @param known what {@link #insertReceipts} has returned for their group
+     * @param first what {@link #insertReceipts} has returned for their group
      */
-    List<RecordingResult> recordRemaining(List<? extends Candidate> remaining, KnownReceipts known) {
-        if (known.isEmpty()) { // An inserted receipt proves that the group has no tombstone.
+    List<RecordingResult> recordRemaining(List<? extends Candidate> remaining, FirstStep first) {
+        KnownReceipts known = first.inserted();
+        first.existing().forEach(known::add);
+        if (known.isEmpty()) { // Any receipt from the insert proves that the group has no tombstone.
             receiptTable.findErased(writer, remaining, Candidate::tombstoneIds).forEach(known::addErased);
         }
         List<Candidate.Valid> events = validAmong(remaining);
-        receiptTable.forEach(writer, known.missingAmong(findPossibleReceiptIds(events, known)), known::add);
+        Set<UUID> unsearchedIds = findPossibleReceiptIds(events, known);
+        unsearchedIds.removeAll(first.searchedIds());
+        receiptTable.forEach(writer, known.missingAmong(unsearchedIds), known::add);
         // A receipt is still missing only if a tombstone has stopped the insert, or retention has just removed it.
         KnownReceipts all = inserter.insertOrFind(proposeMissing(events, known), known);
         return storeRejections(remaining, compareDuplicates(remaining, all));
@@ -124,7 +142,14 @@ final class GroupRecorder {
                 .filter(event -> event.verdicts().isEmpty() || known.isErased(event))
                 .map(Candidate.Valid::contentId)
                 .toList();
-        Set<UUID> ids = new HashSet<>(receiptTable.findReceiptIdsOfEvents(writer, searched));
+        Set<UUID> ids = receiptIdsOf(events);
+        ids.addAll(receiptTable.findReceiptIdsOfEvents(writer, searched));
+        return ids;
+    }
+
+    /** The ids that the receipts of the subscribed consumers have or would have, in a set that may be changed. */
+    private static Set<UUID> receiptIdsOf(List<Candidate.Valid> events) {
+        Set<UUID> ids = new HashSet<>();
         events.forEach(event -> ids.addAll(event.receiptIds()));
         return ids;
     }

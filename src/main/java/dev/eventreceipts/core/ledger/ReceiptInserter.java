@@ -122,32 +122,37 @@ final class ReceiptInserter {
             List<NewReceipt> missing = known.missingAmong(proposed.keySet()).stream()
                     .map(proposed::get)
                     .toList();
-            tryInsert(missing, List.of()).forEach(known::add);
+            tryInsert(missing, List.of(), Set.of(), known);
             receiptTable.forEach(writer, known.missingAmong(proposed.keySet()), known::add);
         }
         return known;
     }
 
     /**
-     * Inserts those of the receipts that do not exist yet, and returns them.
+     * Inserts those of the receipts that do not exist yet.
      *
      * @param tombstoneIds nothing is inserted if any of these tombstones exists
+     * @param wantedIds see {@link ReceiptTable#insertWithEventsAndMessages}
+     * @param known receives the inserted receipts
      */
-    List<KnownReceipt> tryInsert(Collection<NewReceipt> proposed, List<UUID> tombstoneIds) {
+    InsertResult tryInsert(
+            Collection<NewReceipt> proposed, List<UUID> tombstoneIds, Set<UUID> wantedIds, KnownReceipts known) {
         if (proposed.isEmpty()) {
-            return List.of();
+            return InsertResult.of(Set.of());
         }
         Map<UUID, ReceiptKind> actualKinds = new HashMap<>();
         proposed.forEach(receipt -> actualKinds.put(receipt.id(), receipt.kind(now)));
         Map<UUID, RegisteredKind> kinds = trafficCounter.register(writer, actualKinds, now);
 
-        Set<UUID> newIds = receiptTable.insertWithEventsAndMessages(writer, proposed, kinds, tombstoneIds);
+        InsertResult result =
+                receiptTable.insertWithEventsAndMessages(writer, proposed, kinds, tombstoneIds, wantedIds);
 
         List<NewReceipt> won = proposed.stream()
-                .filter(receipt -> newIds.contains(receipt.id()))
+                .filter(receipt -> result.newIds().contains(receipt.id()))
                 .toList();
         markAsNew(won, kinds);
-        return won.stream().map(NewReceipt::asRecorded).toList();
+        won.forEach(receipt -> known.add(receipt.asRecorded()));
+        return result;
     }
 
     /** @param kinds by receipt id */

@@ -52,7 +52,7 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
     private final RejectionStore rejectionStore;
     private final TrafficCounter trafficCounter;
     private final ApplicationEventPublisher publisher;
-    private final GroupQueue queue = new GroupQueue();
+    private final GroupQueue queue = new GroupQueue(GroupQueue.HELD_UP_AFTER);
     private final List<Thread> threads = new ArrayList<>();
 
     /** The kinds of failures that were logged in the current outage; empty while the database is available. */
@@ -127,19 +127,22 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
 
     /**
      * Answers the deliveries that have only new events as soon as the insert has committed, so that they do not wait
-     * for the duplicates and rejections of their group.
+     * for the duplicates and rejections of their group. The next group does not wait for those either.
      */
     private void writeInTwoSteps(List<Pending> group, GroupRecorder recorder) {
         Predicate<Pending> hasOnlyNewEvents =
                 delivery -> delivery.candidates.stream().allMatch(recorder::isNewEvent);
 
-        KnownReceipts inserted = recorder.insertReceipts(candidatesOf(group));
+        GroupRecorder.FirstStep first = recorder.insertReceipts(candidatesOf(group));
         List<Pending> finished = group.stream().filter(hasOnlyNewEvents).toList();
-        answer(finished, recorder.resultsOfNewEvents(candidatesOf(finished), inserted), recorder);
+        answer(finished, recorder.resultsOfNewEvents(candidatesOf(finished), first), recorder);
 
         List<Pending> remaining =
                 group.stream().filter(hasOnlyNewEvents.negate()).toList();
-        answer(remaining, recorder.recordRemaining(candidatesOf(remaining), inserted), recorder);
+        if (!remaining.isEmpty()) {
+            queue.letNextGroupBegin();
+        }
+        answer(remaining, recorder.recordRemaining(candidatesOf(remaining), first), recorder);
     }
 
     /** On H2, both steps share a transaction, so no delivery may be answered between them. */

@@ -84,6 +84,12 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
      */
     void useCustomPlans(Pipeline pipeline);
 
+    /**
+     * Makes the database prefer an index to a scan for the rest of the current transaction. A plan that was made while
+     * a table was small would otherwise still scan the table after a burst has filled it.
+     */
+    void avoidScans(Pipeline pipeline);
+
     /** Calls {@link #useCustomPlans(Pipeline)} in a round trip of its own. */
     default void useCustomPlans(JdbcTemplate jdbc) {
         Pipeline.run(this, jdbc, this::useCustomPlans);

@@ -116,6 +116,10 @@ final class H2Dialect implements Dialect {
     @Override
     public void useCustomPlans(Pipeline pipeline) {}
 
+    /** Does nothing, because H2 has no such setting. */
+    @Override
+    public void avoidScans(Pipeline pipeline) {}
+
     /** H2 sets the isolation level only for a whole session, so the previous level is restored. */
     @Override
     public <T> T inSnapshot(JdbcTemplate jdbc, Supplier<T> queries) {

@@ -185,6 +185,11 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     @Override
     public void commitAndBeginReading(Pipeline pipeline) {
         pipeline.execute("commit and chain");
+        avoidScans(pipeline);
+    }
+
+    @Override
+    public void avoidScans(Pipeline pipeline) {
         pipeline.execute("select " + AVOID_SCANS);
     }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +25,7 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 class GroupQueueTests {
 
-    private final GroupQueue queue = new GroupQueue();
+    private GroupQueue queue = new GroupQueue(GroupQueue.HELD_UP_AFTER);
 
     @AfterEach
     void close() {
@@ -48,6 +49,31 @@ class GroupQueueTests {
             lock.complete(null);
             assertThat(heldUp.get()).isEmpty();
         }
+    }
+
+    /** Each group stops after its insert, as it would at a locked receipt. No group ever counts as held up. */
+    @Test
+    void nextGroupBeginsAfterTheInsertButOnlyTwoGroupsOverlap() {
+        queue = new GroupQueue(Duration.ofDays(1));
+        BlockingQueue<CompletableFuture<?>> locks = new LinkedBlockingQueue<>();
+        List<Thread> writers = startWriters(4, group -> {
+            var lock = new CompletableFuture<>();
+            queue.letNextGroupBegin();
+            locks.add(lock);
+            lock.join();
+        });
+        for (int begun = 1; begun <= 2; begun++) {
+            new Thread(this::submit).start();
+            await().until(locks::size, Predicate.isEqual(begun));
+        }
+
+        new Thread(this::submit).start();
+
+        await().until(() -> writers.stream().anyMatch(writer -> writer.getState() == Thread.State.TIMED_WAITING));
+        assertThat(locks).hasSize(2);
+        locks.remove().complete(null);
+        await().until(locks::size, Predicate.isEqual(2));
+        locks.forEach(lock -> lock.complete(null));
     }
 
     @Test
@@ -89,14 +115,17 @@ class GroupQueueTests {
         return queue.submitAndWait(List.of(), Duration.ofMinutes(1));
     }
 
-    private void startWriters(int count, Consumer<List<Pending>> write) {
+    private List<Thread> startWriters(int count, Consumer<List<Pending>> write) {
         Runnable writer = () -> {
             for (var group = queue.awaitGroup(); !group.isEmpty(); group = queue.awaitGroup()) {
                 write.accept(group);
                 complete(group);
             }
         };
-        IntStream.range(0, count).forEach(i -> new Thread(writer).start());
+        List<Thread> writers =
+                Stream.generate(() -> new Thread(writer)).limit(count).toList();
+        writers.forEach(Thread::start);
+        return writers;
     }
 
     private static void complete(List<Pending> group) {

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.DeliveryState;
 import dev.eventreceipts.core.cloudevent.EventSummary;
@@ -30,6 +31,7 @@ import dev.eventreceipts.core.rejection.RejectionStore;
 import dev.eventreceipts.core.traffic.TrafficCounter;
 import dev.eventreceipts.fixtures.OnH2;
 import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.Together;
@@ -67,6 +69,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -242,6 +245,41 @@ class LedgerIntegrationTests {
                 assertThat(jdbc.sql(rowsRead).query(Long.class).single() - before)
                         .isBetween(200L, 10_000L);
             });
+        }
+
+        /** The connection keeps the plan that it has made for the empty tables. */
+        @Test
+        @Tag("plan")
+        void insertReadsByPrimaryKeyWithAGenericPlanForEmptyTables(@ReceiverBean DataSource dataSource)
+                throws SQLException {
+            String url = dataSource.unwrap(HikariDataSource.class).getJdbcUrl();
+            try (Connection connection = PostgresServer.connect(url)) {
+                var writer = new SqlWriter(
+                        database.dialect(), new SingleConnectionDataSource(connection, true), Database.MAX_IDLE_TIME);
+                List<String> tables = List.of("receipt", "event", "outbox", "tombstone");
+                tables.forEach(table -> writer.jdbc().execute(copyOf(table) + "analyze event_receipts_" + table));
+                writer.jdbc().execute("set plan_cache_mode = force_generic_plan");
+                for (int execution = 0; execution < 10; execution++) {
+                    recorder(writer, clock.instant()).insertReceipts(List.of(paid(id)));
+                }
+                writer.jdbc().execute(receipts(3_000) + """
+                        insert into event_receipts_event (id, received_at, data_is_json, source, event_id, type)
+                        select gen_random_uuid(), now(), true, 's', id, 't' from event_receipts_receipt;
+                        insert into event_receipts_outbox (receipt, consumer) select id, consumer from event_receipts_receipt;
+                        insert into event_receipts_tombstone select gen_random_uuid(), now() from event_receipts_receipt""");
+                String rowsRead = """
+                        select sum(pg_stat_get_xact_tuples_returned(oid)) from pg_class
+                        where relnamespace = pg_my_temp_schema()""";
+                connection.setAutoCommit(false); // The counters are those of the current transaction.
+                long before = writer.jdbc().queryForObject(rowsRead, Long.class);
+
+                GroupRecorder.FirstStep first =
+                        recorder(writer, clock.instant()).insertReceipts(List.of(paid(id), paid(id + "new")));
+
+                assertThat(first.existing()).hasSize(1);
+                assertThat(writer.jdbc().queryForObject(rowsRead, Long.class) - before)
+                        .isBetween(2L, 20L);
+            }
         }
 
         private GroupRecorder recorder(SqlWriter writer, Instant now) {
