@@ -73,6 +73,10 @@ public final class DeliveryResponseFactory {
                 .contentType(status < 400 ? MediaType.APPLICATION_JSON : MediaType.APPLICATION_PROBLEM_JSON);
     }
 
+    static ResponseEntity<Object> respondWith(ProblemDetail problem) {
+        return json(problem.getStatus()).body(problem);
+    }
+
     private static int statusOf(RecordingResult result) {
         return switch (result.state()) {
             case EFFECT_RECORDED -> 201;
@@ -158,7 +162,7 @@ public final class DeliveryResponseFactory {
             problem.setProperty("state", first.state());
             problem.setProperty("effect", results.stream().anyMatch(RecordingResult::hasEffect));
             problem.setProperty("items", items);
-            return json(problem.getStatus()).body(problem);
+            return respondWith(problem);
         }
         return json(statuses.size() > 1 ? 207 : 200).body(new BatchResponse(items));
     }

@@ -47,7 +47,7 @@ final class EventCheckResponseFactory {
             ProblemDetail problem =
                     problem(DeliveryState.REJECTED, invalid.result().violations());
             problem.setProperty("event", invalid.result().event());
-            return DeliveryResponseFactory.json(problem.getStatus()).body(problem);
+            return DeliveryResponseFactory.respondWith(problem);
         }
         Candidate.Valid valid = (Candidate.Valid) candidate;
         EventSummary event = valid.event().summary();
@@ -60,7 +60,7 @@ final class EventCheckResponseFactory {
         ProblemDetail problem = problem(DeliveryState.CONTRACT_UPDATE_REQUIRED, violations);
         problem.setProperty("event", event);
         problem.setProperty("consumers", consumers);
-        return DeliveryResponseFactory.json(problem.getStatus()).body(problem);
+        return DeliveryResponseFactory.respondWith(problem);
     }
 
     /** Answers a batch of valid events. If any is rejected, the problem has the violations of the first such event. */
@@ -78,7 +78,7 @@ final class EventCheckResponseFactory {
         ProblemDetail problem = problem(DeliveryState.CONTRACT_UPDATE_REQUIRED, firstRejection.get());
         problem.setDetail("At least one event of the batch would be rejected; its item says why.");
         problem.setProperty("items", items);
-        return DeliveryResponseFactory.json(problem.getStatus()).body(problem);
+        return DeliveryResponseFactory.respondWith(problem);
     }
 
     private static ProblemDetail problem(DeliveryState state, List<Violation> violations) {

@@ -43,7 +43,7 @@ public final class DryRun {
     private final Map<UUID, List<Recording>> recordings;
 
     /** The ids of those {@link #rejectedByOthers} that are already stored, as open or dismissed rejections. */
-    private final Set<UUID> otherRejections;
+    private Set<UUID> otherRejections = Set.of();
 
     private final boolean areInvalidEventsCorrected;
 
@@ -56,18 +56,12 @@ public final class DryRun {
     /**
      * @param ledgerResults the ledger's result for each valid event
      * @param recordings of the input's events, by {@link Ids#lowest(UUID)}
-     * @param otherRejections the ids of the stored rejections of other consumers; empty until they are looked up
      */
-    DryRun(
-            StoredInput input,
-            List<RecordingResult> ledgerResults,
-            Map<UUID, List<Recording>> recordings,
-            Set<UUID> otherRejections) {
+    DryRun(StoredInput input, List<RecordingResult> ledgerResults, Map<UUID, List<Recording>> recordings) {
         this.input = input;
         this.rejection = input.rejection();
         this.ledgerResults = ledgerResults;
         this.recordings = recordings;
-        this.otherRejections = otherRejections;
         boolean isWebhook = input.validEvents().stream().anyMatch(event -> event.provider() != null);
         ledgerResults.forEach(result -> results.add(isWebhook ? result : withoutCorrectedRejections(result)));
         this.areInvalidEventsCorrected =
@@ -81,9 +75,9 @@ public final class DryRun {
                 .collect(Collectors.toMap(run -> run.rejection, DryRun::receipts));
     }
 
-    /** Returns a copy that knows these of the {@link #rejectedByOthers} to be stored. */
-    DryRun withOtherRejections(Set<UUID> stored) {
-        return new DryRun(input, ledgerResults, recordings, stored);
+    /** Notes which of the {@link #rejectedByOthers} are stored. */
+    void markAsStored(Set<UUID> stored) {
+        otherRejections = stored;
     }
 
     /**

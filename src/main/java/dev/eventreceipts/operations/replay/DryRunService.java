@@ -121,15 +121,15 @@ public class DryRunService {
             List<RecordingResult> own = input.validEvents().stream()
                     .map(candidate -> results.next())
                     .toList();
-
-            runs.add(withStoredRejections(new DryRun(input, own, recordings, Set.of())));
+            runs.add(new DryRun(input, own, recordings));
         }
+        runs.forEach(this::markStoredRejections);
         return runs;
     }
 
-    /** Looks up which of a dry run's rejections by other consumers are stored, and returns a copy that knows them. */
-    DryRun withStoredRejections(DryRun run) {
-        return run.withOtherRejections(rejectionStore.findUnresolved(run.rejectedByOthers()));
+    /** Looks up which of a dry run's rejections by other consumers are stored, and tells the dry run. */
+    void markStoredRejections(DryRun run) {
+        run.markAsStored(rejectionStore.findUnresolved(run.rejectedByOthers()));
     }
 
     private StoredInput read(Rejection rejection, Contracts snapshot, Function<ValidEvent, List<Verdict>> verdicts) {
