@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.traffic.TrafficCounter;
@@ -19,7 +20,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -152,17 +153,18 @@ class MixedTrafficIntegrationTests {
     void recordedEventThatIsNowRejectedStaysADuplicateBeyondTheLimitOfTheInsert() {
         declare("narrowed", "narrowed", "1, 2");
         ContractDirectory.reload(running.bean(ContractRegistry.class));
-        List<String> events = new ArrayList<>();
-        Stream.generate(() -> newEvent("narrowed", 2)).limit(40).forEach(events::add);
-        post(batch(events.toArray(String[]::new)));
+        List<String> nowRejected =
+                Stream.generate(() -> newEvent("narrowed", 2)).limit(5).toList();
+        String others =
+                Stream.generate(() -> newEvent("narrowed", 1)).limit(100).collect(Collectors.joining(","));
+        post(batch(others, String.join(",", nowRejected)));
         declare("narrowed", "narrowed", "1");
         ContractDirectory.reload(running.bean(ContractRegistry.class));
-        events.add(newEvent("narrowed", 1));
 
-        Response response = post(batch(events.toArray(String[]::new)));
-
-        assertThat(response.status()).isEqualTo(200);
-        assertThat(response.items().findValuesAsString("status")).hasSize(41).containsOnly("200", "201");
+        assertThat(nowRejected)
+                .map(event -> post(batch(others, event)).status())
+                .containsOnly(200);
+        awaitAllDelivered();
     }
 
     @Test
@@ -177,6 +179,28 @@ class MixedTrafficIntegrationTests {
         assertThat(responses.get(1).get().status()).isEqualTo(201);
         assertThat(responses.get(0).get().status()).isNotIn(200, 201);
         observer.update("update event_receipts_event set schema_version = '1' where event_id = 'damaged'");
+    }
+
+    /** The transaction does what a step of an erasure does. The insert waits for it, and keeps its older snapshot. */
+    @Test
+    void conflictThatHasWaitedForAnErasureIsNotStored() throws Exception {
+        String event = event("awaits-erasure", "single", 1);
+        String receipt = post(event).at("/receipts/0/id");
+        Future<Response> conflict;
+        try (Connection erasure = PostgresServer.connect(url)) {
+            erasure.setAutoCommit(false);
+            erasure.createStatement()
+                    .execute("""
+                    update event_receipts_receipt set fingerprint = null where id = '%s';
+                    insert into event_receipts_tombstone values ('%s', now())""".formatted(receipt, Ids.identity(ReceiverClient.SOURCE, "awaits-erasure")));
+            conflict = producers.submit(() -> post(event.replace("ada", "bob")));
+            await().until(() -> !observer.queryForList("select " + WAITS_FOR_LOCK.replace("_rejection", "_receipt"))
+                    .isEmpty());
+            erasure.commit();
+        }
+
+        assertThat(conflict.get().status()).isEqualTo(200);
+        assertThat(client.items("/rejections", "awaits-erasure")).isEmpty();
     }
 
     /** The count's commit is what proves that a standby has the receipt. */
@@ -200,11 +224,12 @@ class MixedTrafficIntegrationTests {
                     .isEmpty());
 
             assertThat(duplicate).isNotDone();
+        } finally {
+            observer.execute("drop function note_count cascade"); // It waits for the count's commit.
         }
         assertThat(duplicate.get().status()).isEqualTo(200);
         assertThat(observer.queryForList("select setting from counts", String.class))
                 .containsExactly("on");
-        observer.execute("drop function note_count cascade");
     }
 
     @Test

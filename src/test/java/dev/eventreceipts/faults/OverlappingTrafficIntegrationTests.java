@@ -15,6 +15,7 @@ import dev.eventreceipts.operations.retention.RetentionLimits;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import java.sql.Connection;
+import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -157,6 +158,10 @@ class OverlappingTrafficIntegrationTests {
             assertThat(responses).extracting(Response::status).containsOnly(200, 201, 202, 400, 409, 422);
             assertThat(observer.queryForList("select from event_receipts_tombstone"))
                     .isNotEmpty();
+            assertThat(observer.queryForList(
+                            "select from event_receipts_receipt where recorded_at < ?", Timestamp.from(cutoff)))
+                    .as("the receipts that retention has left")
+                    .hasSizeLessThan(2 * EXPIRING_IDS);
             Map<String, Long> duplicates = countAnswers(responses, /* isDuplicate= */ true);
             Map<String, Long> firstDeliveries = countAnswers(responses, /* isDuplicate= */ false);
             assertThat(observer.queryForList("""
@@ -203,10 +208,11 @@ class OverlappingTrafficIntegrationTests {
 
         private List<Response> expireWhileSending(AtomicInteger sent, Instant cutoff) {
             Duration day = Duration.ofDays(1);
-            while (sent.get() < REQUESTS) {
+            await().atMost(Duration.ofMinutes(5)).until(() -> {
                 ManualRetention.removeBatch(
                         instances.get(1), new RetentionLimits(day, day, null, day), cutoff.plus(day));
-            }
+                return sent.get() >= REQUESTS;
+            });
             return List.of();
         }
 

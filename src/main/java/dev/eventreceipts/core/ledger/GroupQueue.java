@@ -43,8 +43,8 @@ final class GroupQueue {
     static final Duration HELD_UP_AFTER = Duration.ofMillis(15);
 
     /**
-     * The most groups that are written at once unless one is held up. Without this limit, a burst of duplicates of one
-     * locked receipt would occupy all writers, and new events would wait for that lock.
+     * The most groups that are written at once unless one is held up. Further duplicates of a locked receipt therefore
+     * collect in one group for {@link #HELD_UP_AFTER}, instead of each taking a writer that new events need.
      */
     private static final int MAX_OVERLAPPING_GROUPS = 2;
 

@@ -106,18 +106,30 @@ final class GroupRecorder {
      * @param first what {@link #insertReceipts} has returned for their group
      */
     List<RecordingResult> recordRemaining(List<? extends Candidate> remaining, FirstStep first) {
+        List<Candidate.Valid> events = validAmong(remaining);
         KnownReceipts known = first.inserted();
-        first.existing().forEach(known::add);
+        // If the insert has waited for an erasure, it has read the receipts as they were before. That does no harm to a
+        // duplicate, but an erased event must not be stored as a rejection, so such a group reads everything again.
+        boolean usesExisting = first.existing().stream().allMatch(receipt -> hasOnlyDuplicates(receipt, events));
+        if (usesExisting) {
+            first.existing().forEach(known::add);
+        }
         if (known.isEmpty()) { // Any receipt from the insert proves that the group has no tombstone.
             receiptTable.findErased(writer, remaining, Candidate::tombstoneIds).forEach(known::addErased);
         }
-        List<Candidate.Valid> events = validAmong(remaining);
         Set<UUID> unsearchedIds = findPossibleReceiptIds(events, known);
-        unsearchedIds.removeAll(first.searchedIds());
+        unsearchedIds.removeAll(usesExisting ? first.searchedIds() : Set.of());
         receiptTable.forEach(writer, known.missingAmong(unsearchedIds), known::add);
         // A receipt is still missing only if a tombstone has stopped the insert, or retention has just removed it.
         KnownReceipts all = inserter.insertOrFind(proposeMissing(events, known), known);
         return storeRejections(remaining, compareDuplicates(remaining, all));
+    }
+
+    /** Whether each of the events with this receipt's source and id is its duplicate, and no consumer rejects it. */
+    private static boolean hasOnlyDuplicates(KnownReceipt receipt, List<Candidate.Valid> events) {
+        return events.stream()
+                .filter(event -> event.receiptIds().contains(receipt.id()))
+                .allMatch(event -> event.violations().isEmpty() && DuplicateRule.isDuplicate(event, receipt));
     }
 
     private static List<Candidate.Valid> validAmong(List<? extends Candidate> candidates) {
