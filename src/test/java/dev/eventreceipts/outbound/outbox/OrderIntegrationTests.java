@@ -626,11 +626,13 @@ class OrderIntegrationTests {
             deliver(consumer, "failed", 0);
             expect("failed").answer(422);
             awaitState("failed", "failed");
-            deliver(consumer, "next", 1);
             try (WebClient browser = Browsers.withoutScripts()) {
                 assertThat(openPage(browser, "failed").querySelectorAll("button[value=CONFIRM]"))
                         .isEmpty();
             }
+            deliver(
+                    consumer, "next",
+                    1); // It may be sent at once, and would time out while the first page is rendered.
 
             decide("failed", "confirm");
 
