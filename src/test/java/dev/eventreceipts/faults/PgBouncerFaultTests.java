@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
@@ -71,6 +72,7 @@ class PgBouncerFaultTests {
         }
         String unfinished = "select receipt from event_receipts_outbox where state <> 'confirmed' limit 3";
         await().atMost(Duration.ofMinutes(5))
+                .ignoreExceptionsInstanceOf(CannotAcquireLockException.class) // This query is serializable too.
                 .untilAsserted(() -> assertThat(
                                 jdbc.sql(unfinished).query(String.class).list())
                         .isEmpty());
