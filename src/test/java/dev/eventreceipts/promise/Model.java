@@ -25,7 +25,12 @@ final class Model {
      *
      * @param version 1 if the event names no version
      */
-    record Event(String id, String type, int version, String status, int amount) {}
+    record Event(String id, String type, int version, String status, int amount) {
+
+        Event withOtherAmount() {
+            return new Event(id, type, version, status, amount + 1);
+        }
+    }
 
     static String producerOf(String id) {
         return id.hashCode() % 4 == 0 ? "partner" : "shop";

@@ -59,6 +59,7 @@ final class Scenario implements AutoCloseable {
             new Operation(3, this::deliverInvalidEvent),
             new Operation(6, this::deliverInvalidBatch),
             new Operation(5, this::deliverOtherAmountAfterFieldChange),
+            new Operation(6, this::retryFilteredEventWithOtherAmount),
             new Operation(5, this::reuseRejectedIdForOtherType),
             new Operation(5, this::deliverCopies),
             new Operation(16, this::changeContract),
@@ -226,8 +227,24 @@ final class Scenario implements AutoCloseable {
         activate(consumer, contract.withAmountField(pickOther(AMOUNT_FIELDS, contract.amountField())));
 
         deliver(recorded);
-        deliver(new Event(
-                recorded.id(), recorded.type(), recorded.version(), recorded.status(), recorded.amount() + 1));
+        deliver(recorded.withOtherAmount());
+    }
+
+    /**
+     * A consumer filters an event, which then comes again with another amount. That is a duplicate unless the consumer
+     * reads the amount. Random contracts and events alone rarely produce such a retry.
+     */
+    private void retryFilteredEventWithOtherAmount() {
+        Event event = randomEvent();
+        String wantedStatus = pickOther(STATUSES, event.status());
+        String amountField = random.nextInt(3) == 0 ? pick(AMOUNT_FIELDS) : null;
+        finishMessages();
+        activate(
+                pick(CONSUMERS),
+                new Contract(Set.of(), Set.of(event.type()), wantedStatus, Set.of("*"), amountField, true));
+
+        deliver(event);
+        deliver(event.withOtherAmount());
     }
 
     /** An unrelated event has the id of a rejected one, and must not count as its correction. */
