@@ -108,13 +108,13 @@ final class GroupRecorder {
     List<RecordingResult> recordRemaining(List<? extends Candidate> remaining, FirstStep first) {
         List<Candidate.Valid> events = validAmong(remaining);
         KnownReceipts known = first.inserted();
-        // If the insert has waited for an erasure, it has read the receipts as they were before. That does no harm to a
-        // duplicate, but an erased event must not be stored as a rejection, so such a group reads everything again.
+        // An insert that has waited for an erasure has read the earlier receipts and tombstones, so a conflict with one
+        // of those receipts makes the group read again. Other rejections can still miss an erasure that is running.
         boolean usesExisting = first.existing().stream().allMatch(receipt -> hasOnlyDuplicates(receipt, events));
         if (usesExisting) {
             first.existing().forEach(known::add);
         }
-        if (known.isEmpty()) { // Any receipt from the insert proves that the group has no tombstone.
+        if (known.isEmpty()) { // Any receipt from the insert proves that the insert saw no tombstone.
             receiptTable.findErased(writer, remaining, Candidate::tombstoneIds).forEach(known::addErased);
         }
         Set<UUID> unsearchedIds = findPossibleReceiptIds(events, known);
