@@ -98,7 +98,10 @@ class OverlappingTrafficIntegrationTests {
         private static final int SENDERS = 16;
         private static final int REQUESTS = 1_600;
 
-        /** The first ids are recorded before the race, and retention removes their receipts during it. */
+        /**
+         * The first ids are recorded before the race, and retention removes their receipts during it unless a duplicate
+         * has renewed them. The id 0 is never sent again, so there is always something to remove.
+         */
         private static final int EXPIRING_IDS = 60;
 
         final String url = PostgresServer.newDatabase();
@@ -143,12 +146,13 @@ class OverlappingTrafficIntegrationTests {
             IntStream.range(0, EXPIRING_IDS).forEach(id -> send(instances.get(0), "race-" + id, 1, "paid"));
             Instant cutoff = instances.get(0).bean(DatabaseClock.class).instant();
             AtomicInteger sent = new AtomicInteger();
+            CompletableFuture<Void> firstRetentionBatch = new CompletableFuture<>();
             long seed = new Random().nextLong();
             System.out.println("The seed of the race is " + seed);
 
             List<Response> responses = Together.times(SENDERS + 2, thread -> switch (thread) {
-                        case SENDERS -> eraseWhileSending(sent);
-                        case SENDERS + 1 -> expireWhileSending(sent, cutoff);
+                        case SENDERS -> eraseWhileSending(sent, firstRetentionBatch);
+                        case SENDERS + 1 -> expireWhileSending(sent, cutoff, firstRetentionBatch);
                         default -> sendMixedTraffic(instances.get(thread % 2), sent, new Random(seed + thread));
                     })
                     .stream()
@@ -179,7 +183,7 @@ class OverlappingTrafficIntegrationTests {
         private List<Response> sendMixedTraffic(RunningReceiver instance, AtomicInteger sent, Random random) {
             List<Response> responses = new ArrayList<>();
             for (int number = sent.getAndIncrement(); number < REQUESTS; number = sent.getAndIncrement()) {
-                String id = "race-" + (number / 6 + random.nextInt(4));
+                String id = "race-" + (1 + number / 6 + random.nextInt(4));
                 responses.add(
                         switch (random.nextInt(12)) {
                             case 0 -> send(instance, id, 1, "lost");
@@ -193,7 +197,9 @@ class OverlappingTrafficIntegrationTests {
             return responses;
         }
 
-        private List<Response> eraseWhileSending(AtomicInteger sent) {
+        /** Waits for retention's first batch, because retention does nothing while an erasure runs. */
+        private List<Response> eraseWhileSending(AtomicInteger sent, CompletableFuture<Void> firstRetentionBatch) {
+            await().until(firstRetentionBatch::isDone);
             ReceiverClient operator = instances.get(0).client();
             List<Response> responses = new ArrayList<>();
             do {
@@ -206,11 +212,13 @@ class OverlappingTrafficIntegrationTests {
             return responses;
         }
 
-        private List<Response> expireWhileSending(AtomicInteger sent, Instant cutoff) {
+        private List<Response> expireWhileSending(
+                AtomicInteger sent, Instant cutoff, CompletableFuture<Void> firstBatch) {
             Duration day = Duration.ofDays(1);
             await().atMost(Duration.ofMinutes(5)).until(() -> {
                 ManualRetention.removeBatch(
                         instances.get(1), new RetentionLimits(day, day, null, day), cutoff.plus(day));
+                firstBatch.complete(null);
                 return sent.get() >= REQUESTS;
             });
             return List.of();
