@@ -121,7 +121,7 @@ class MixedTrafficIntegrationTests {
     }
 
     @Test
-    void newEventTakesOneRoundTripADuplicateTwoAndOthersAtMostFour() {
+    void newEventTakesOneRoundTripADuplicateTwoAndOthersAtMostThree() {
         String recorded = newEvent("single", 1);
         post(recorded);
 
@@ -130,14 +130,13 @@ class MixedTrafficIntegrationTests {
                 .as("two consumers")
                 .isOne();
         assertThat(countRoundTrips(200, () -> recorded)).as("duplicate").isEqualTo(2);
-        // A rejection is committed only after a look for tombstones has followed its insert.
-        assertThat(countRoundTrips(400, () -> newEvent("", 1))).as("invalid").isEqualTo(3);
+        assertThat(countRoundTrips(400, () -> newEvent("", 1))).as("invalid").isEqualTo(2);
         assertThat(countRoundTrips(422, () -> newEvent("single", 9)))
                 .as("unknown version")
-                .isEqualTo(4);
+                .isEqualTo(3);
         assertThat(countRoundTrips(207, () -> batch(newEvent("single", 1), recorded, newEvent("single", 9))))
                 .as("new, duplicate and unknown version")
-                .isEqualTo(4);
+                .isEqualTo(3);
     }
 
     @Test

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -85,6 +86,18 @@ public class RejectionStore {
      */
     private static final int MAX_BYTES_OF_UPSERT = 4 << 20;
 
+    /**
+     * Deletes those of the written rows that have a tombstone; {@code %s} is the query for the tombstones. An older row
+     * has a higher count, and stays: the erasure has either yet to reach it, or has spared it as another person's event
+     * with the same id.
+     */
+    private static final String TAKE_BACK = """
+            delete from event_receipts_rejection where id = any(:ids) and (id, seen) in (
+                select id, seen
+                from unnest(cast(:ids as uuid array), cast(:seen as integer array), cast(:tombstones as uuid array))
+                    as written (id, seen, tombstone)
+                where tombstone in (%s))""";
+
     private static final String SELECT_IDS = "select id from event_receipts_rejection where id = any(?)";
 
     /**
@@ -125,7 +138,9 @@ public class RejectionStore {
      * transaction, after that has locked the events.
      */
     public void takeBackErased(List<NewRejection> written) {
-        takeBackErased(database.shared(), database.shared().pipeline(), written);
+        if (!written.isEmpty()) {
+            database.shared().atomicallyInPipeline(pipeline -> takeBackErased(pipeline, written));
+        }
     }
 
     /** Returns the ids of those rejections that exist, and are open or dismissed. */
@@ -153,7 +168,7 @@ public class RejectionStore {
         if (rejections.isEmpty()) {
             return Set.of();
         }
-        return writer.atomicallyInPipeline(pipeline -> {
+        Supplier<Set<UUID>> erased = writer.atomicallyInPipeline(pipeline -> {
             if (database.dialect().writesGroupInOneStatement()) {
                 List<List<NewRejection>> parts =
                         splitBySize(inLockOrder(rejections).toList());
@@ -167,36 +182,43 @@ public class RejectionStore {
                 pipeline.send();
                 storeRowByRow(writer, rejections, now);
             }
-            return takeBackErased(writer, pipeline, rejections);
+            return takeBackErased(pipeline, rejections);
         });
+        return erased.get();
     }
 
     /**
-     * Returns the ids of the written rejections that have a tombstone, and deletes the rows that this transaction has
-     * created for them. An older row has a higher count, and stays: the erasure has either yet to reach it, or has
-     * spared it as another person's event with the same id.
+     * Queues the deletion of the rows that this transaction has created for erased inputs, and supplies the ids of the
+     * written rejections that have a tombstone. The query comes first, so that each of those is sure to be taken back.
      */
-    private Set<UUID> takeBackErased(SqlWriter writer, Pipeline pipeline, List<NewRejection> written) {
-        if (written.isEmpty()) {
-            return Set.of();
+    private Supplier<Set<UUID>> takeBackErased(Pipeline pipeline, List<NewRejection> written) {
+        Map<UUID, Long> counts =
+                written.stream().collect(Collectors.groupingBy(NewRejection::id, Collectors.counting()));
+        List<UUID> ids = new ArrayList<>();
+        List<UUID> tombstoneIds = new ArrayList<>();
+        for (NewRejection rejection : written) {
+            rejection.allTombstoneIds().forEach(tombstoneId -> {
+                ids.add(rejection.id());
+                tombstoneIds.add(tombstoneId);
+            });
         }
-        List<UUID> ids = written.stream()
-                .flatMap(NewRejection::allTombstoneIds)
-                .distinct()
-                .toList();
-        Set<UUID> tombstones = tombstoneFinder.findTombstones(pipeline, ids);
-        Set<UUID> erased = written.stream()
-                .filter(each -> each.allTombstoneIds().anyMatch(tombstones::contains))
-                .map(NewRejection::id)
-                .collect(Collectors.toSet());
-        if (!erased.isEmpty()) {
-            Map<UUID, Long> counts =
-                    written.stream().collect(Collectors.groupingBy(NewRejection::id, Collectors.counting()));
-            List<Object[]> rows =
-                    erased.stream().map(id -> new Object[] {id, counts.get(id)}).toList();
-            writer.jdbc().batchUpdate("delete from event_receipts_rejection where id = ? and seen = ?", rows);
-        }
-        return erased;
+        List<Integer> seen =
+                ids.stream().map(id -> counts.getOrDefault(id, 0L).intValue()).toList();
+        Map<String, SqlArrayValue> arrays = Map.of(
+                "ids", SqlValues.ids(ids),
+                "seen", SqlValues.array(Integer.class, seen),
+                "tombstones", SqlValues.ids(tombstoneIds));
+        String select = tombstoneFinder.selectTombstones();
+        Pipeline.Result<List<UUID>> found =
+                pipeline.query(select, arrays, (row, number) -> row.getObject(1, UUID.class));
+        pipeline.update(TAKE_BACK.formatted(select), arrays);
+        return () -> {
+            Set<UUID> tombstones = Set.copyOf(found.get());
+            return IntStream.range(0, ids.size())
+                    .filter(i -> tombstones.contains(tombstoneIds.get(i)))
+                    .mapToObj(ids::get)
+                    .collect(Collectors.toSet());
+        };
     }
 
     /** Returns a single part, unless the inputs exceed {@link #MAX_BYTES_OF_UPSERT}. */
