@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +24,8 @@ import org.springframework.util.FileSystemUtils;
  * From a signed webhook of 4 KB to its committed row: a listener beside a hand-written controller, db-scheduler and
  * pg-boss. They take turns, and the medians are printed. The listener runs with a transaction for each event, like
  * db-scheduler, and in batches, like pg-boss. Further lines measure {@code POST /events} of the standalone program and
- * of two hand-written receivers, and four lookups. All rounds run twice: with a direct connection to the database, and
- * then with a simulated network in between.
+ * of two hand-written receivers, four lookups, and forwarding to a URL. All rounds run twice: with a direct connection
+ * to the database, and then with a simulated network in between.
  */
 final class Benchmark {
 
@@ -60,6 +61,15 @@ final class Benchmark {
 
     private static final String LIBRARY_PATH = "/event-receipts/webhooks/stripe";
 
+    /** The program's settings for forwarding. The values are its contracts, the target's URL and two credentials. */
+    private static final String FORWARDING = """
+            {"event-receipts": {
+              "contracts": "%1$s",
+              "targets": {"service": {"url": "%2$s", "idempotent": true}},
+              "producers": {
+                "shop": {"sources": ["urn:checkout:orders"], "tokens": ["%4$s"]},
+                "stripe": {"secrets": ["%3$s"], "forward-to": "%2$s"}}}}""";
+
     private static final List<Column> COLUMNS = List.of(
             new Column("answers/s", Burst::answersPerSecond),
             new Column("rows/s", Burst::rowsPerSecond),
@@ -70,6 +80,7 @@ final class Benchmark {
             new Column("bytes", Burst::bytes));
 
     private final Databases databases;
+    private final Target service;
     private final List<ProcessHandle> processes = new ArrayList<>();
     private final List<Line> lines = new ArrayList<>();
     private final Map<Contender, Contender.EventSender> senders = new LinkedHashMap<>();
@@ -119,13 +130,15 @@ final class Benchmark {
         }
     }
 
-    private Benchmark(Databases databases) {
+    private Benchmark(Databases databases, Target service) {
         this.databases = databases;
+        this.service = service;
     }
 
     public static void main(String[] args) throws Exception {
-        try (Databases databases = new Databases()) {
-            Benchmark benchmark = new Benchmark(databases);
+        try (Databases databases = new Databases();
+                Target service = new Target()) {
+            Benchmark benchmark = new Benchmark(databases, service);
             try {
                 benchmark.run();
             } finally {
@@ -186,6 +199,7 @@ final class Benchmark {
             addJava(PackagedReceiver.jar(target.resolve("listener")), prefix + profile, profile, LIBRARY_PATH);
         }
         addCloudEvents(PackagedReceiver.jar(target), prefix + "events", "/events");
+        addForwarding(PackagedReceiver.jar(target), prefix + "forwarding");
         addLookups(PackagedReceiver.jar(target), prefix + "lookups", "default", """
                 select r.id as key, event_id, subject
                 from event_receipts_receipt r join event_receipts_event e on e.id = r.event""");
@@ -239,6 +253,30 @@ final class Benchmark {
         }
     }
 
+    /** Adds a line for CloudEvents and one for webhooks, which the program sends on to an idempotent target. */
+    private void addForwarding(Path jar, String name) throws Exception {
+        if (!name.matches(ONLY)) {
+            return;
+        }
+        Path contracts = Path.of("src/bench/forwarding").toAbsolutePath();
+        String settings = FORWARDING.formatted(contracts, service.url(), Webhook.SECRET, Webhook.HASH_OF_TOKEN);
+        Contender receiver = startJava(jar, name, "default", "/events", Map.of("SPRING_APPLICATION_JSON", settings));
+        receiver.warmUp(() -> List.of(
+                forwardCloudEvents(receiver, EVENTS_FOR_WARM_UP), forwardWebhooks(receiver, EVENTS_FOR_WARM_UP)));
+        senders.put(receiver, count -> forwardCloudEvents(receiver, count));
+        lines.add(new Line(name + ", CloudEvents", () -> forwardCloudEvents(receiver, EVENTS), List::of));
+        lines.add(new Line(name + ", webhooks", () -> forwardWebhooks(receiver, EVENTS), List::of));
+    }
+
+    private Burst forwardCloudEvents(Contender receiver, int count) throws Exception {
+        return receiver.measureForwarding(
+                Mix.ALL_NEW.createRequests("/events?access_token=" + Webhook.TOKEN, count, List.of()), service);
+    }
+
+    private Burst forwardWebhooks(Contender receiver, int count) throws Exception {
+        return receiver.measureForwarding(Webhook.create("/webhooks/stripe", count, 1_000), service);
+    }
+
     private void addJava(Path jar, String name, String profile, String path) throws Exception {
         if (name.matches(ONLY)) {
             Contender contender = startJava(jar, name, profile, path);
@@ -256,8 +294,13 @@ final class Benchmark {
     }
 
     private Contender startJava(Path jar, String database, String profile, String path) throws Exception {
+        return startJava(jar, database, profile, path, Map.of());
+    }
+
+    private Contender startJava(Path jar, String database, String profile, String path, Map<String, String> further)
+            throws Exception {
         createDatabase(database);
-        Map<String, String> settings = Map.of(
+        Map<String, String> settings = new HashMap<>(Map.of(
                 "JAVA_TOOL_OPTIONS",
                 database.startsWith(PARALLEL) ? JVM_FLAGS + " -XX:+UseParallelGC" : JVM_FLAGS,
                 "SPRING_PROFILES_ACTIVE",
@@ -267,7 +310,8 @@ final class Benchmark {
                 "SPRING_THREADS_VIRTUAL_ENABLED",
                 "false", // Spring Boot's default
                 "SERVER_TOMCAT_MAXKEEPALIVEREQUESTS",
-                "-1"); // like Node, it keeps connections open
+                "-1")); // like Node, it keeps connections open
+        settings.putAll(further);
         PackagedReceiver application = databases.launch(jar, database, settings);
         processes.add(application.process());
         application.awaitReadiness();

@@ -108,6 +108,11 @@ record Contender(Databases databases, String database, ProcessHandle process, in
         return measure(events, 32, ids -> Instant.now());
     }
 
+    /** Like {@link #measureBurst}, until the last event has reached the target. */
+    Burst measureForwarding(List<Webhook> events, Target target) throws Exception {
+        return measure(events, 32, ids -> target.await(ids.size()));
+    }
+
     /** Sends lookups over four connections, which is the least that the program admits at once. */
     Burst measureLookups(List<Webhook> lookups) throws Exception {
         return measure(lookups, 4, ids -> Instant.now());

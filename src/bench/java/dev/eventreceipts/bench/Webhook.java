@@ -26,6 +26,9 @@ record Webhook(String eventId, byte[] request, int status) {
 
     static final String SECRET = "whsec_Zq81kTn4vXc7LmB2pRw9HdY5sJe3GfA6";
 
+    static final String TOKEN = "shop-token-for-the-samples";
+    static final String HASH_OF_TOKEN = "a1af48b70a83e02c9f426754d3461431f6459db53e00bc77f1b197d9daacbcf5";
+
     private static final String REQUEST = """
             POST %s HTTP/1.1\r
             Host: localhost\r
