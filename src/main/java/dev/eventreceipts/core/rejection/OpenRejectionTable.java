@@ -85,11 +85,16 @@ public class OpenRejectionTable {
 
     /** Locks those of the rejections that are still open, and returns them in the given order. */
     public List<Rejection> lockOpen(List<Rejection> rejections) {
-        List<UUID> open = jdbc.queryForList(
+        List<UUID> open = lockOpenByIds(rejections.stream().map(Rejection::id).toList());
+        return rejections.stream().filter(each -> open.contains(each.id())).toList();
+    }
+
+    /** Locks those of the rejections that are open, and returns their ids. */
+    public List<UUID> lockOpenByIds(List<UUID> ids) {
+        return jdbc.queryForList(
                 "select id from event_receipts_rejection where id = any(?) and resolution = 'open' order by id for update",
                 UUID.class,
-                SqlValues.ids(rejections.stream().map(Rejection::id).toList()));
-        return rejections.stream().filter(each -> open.contains(each.id())).toList();
+                SqlValues.ids(ids));
     }
 
     /**

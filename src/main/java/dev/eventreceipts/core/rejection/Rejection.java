@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Header;
+import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.cloudevent.ViolationView;
@@ -204,6 +205,20 @@ public class Rejection implements Sized {
 
     public boolean isResolved() {
         return resolution == Resolution.RESOLVED;
+    }
+
+    /**
+     * Whether an operator has resolved this rejection by recording its input under a new id. Only then does the receipt
+     * that has resolved a consumer's rejection belong to another source and id; see {@link Ids}.
+     */
+    public boolean isRecordedAsNew() {
+        return consumer != null
+                && !receipts().isEmpty()
+                && !Ids.lowest(receipts().get(0)).equals(Ids.lowest(id));
+    }
+
+    public boolean wasSeenAfterClosing() {
+        return closedAt != null && lastSeenAt.isAfter(closedAt);
     }
 
     /**

@@ -31,7 +31,8 @@ import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Stores rejected inputs. If an input is already stored, its rejection is counted again, and reopened if it was closed.
+ * Stores rejected inputs. If an input is already stored, its rejection is counted again, and reopened if it was closed,
+ * unless the input was {@linkplain Rejection#isRecordedAsNew recorded as a new event}.
  *
  * <p>No erased input is stored again: each transaction looks for tombstones <em>after</em> it has written its
  * rejections, and takes the erased ones back. A write waits for an erasure that is deleting the same row, so only a
@@ -44,6 +45,15 @@ public class RejectionStore {
     private static final String TABLE = "event_receipts_rejection";
 
     /**
+     * The SQL form of {@link Rejection#isRecordedAsNew}. The first 18 characters of an id are its first half. The
+     * {@code case} keeps H2 from reading an element of an empty array, which is an error there.
+     */
+    private static final String IS_RECORDED_AS_NEW = """
+            (case when stored.consumer is not null and cardinality(stored.receipts) > 0
+                then left(cast(stored.receipts[1] as varchar), 18) <> left(cast(stored.id as varchar), 18)
+                else false end)""";
+
+    /**
      * The assignments that count more deliveries of a rejected input, and reopen the rejection. The flag
      * {@code unhandled} (see {@link UnhandledTypePolicy}) lets a rejection expire without an incident. It is never
      * newly set on an open rejection, because that is waiting for a person's decision.
@@ -51,7 +61,9 @@ public class RejectionStore {
     private static final String COUNT_AND_REOPEN = """
             seen = stored.seen + %s, last_seen_at = greatest(stored.last_seen_at, %s), offered_to = %s,
             unhandled = (%s and (stored.unhandled or stored.resolution <> 'open')),
-            resolution = 'open', closed_at = null, receipts = null""";
+            resolution = case when {staysClosed} then stored.resolution else 'open' end,
+            closed_at = case when {staysClosed} then stored.closed_at end,
+            receipts = case when {staysClosed} then stored.receipts end""".replace("{staysClosed}", IS_RECORDED_AS_NEW);
 
     private static final String COUNT_DELIVERY = "update event_receipts_rejection stored set "
             + COUNT_AND_REOPEN.formatted("1", "?", "?", "?") + " where id = ?";
@@ -98,7 +110,10 @@ public class RejectionStore {
                     as written (id, seen, tombstone)
                 where tombstone in (%s))""";
 
-    private static final String SELECT_IDS = "select id from event_receipts_rejection where id = any(?)";
+    private static final String SELECT_IDS = "select id from event_receipts_rejection stored where id = any(?)";
+
+    private static final String SELECT_UNRESOLVED =
+            SELECT_IDS + " and (resolution <> 'resolved' or " + IS_RECORDED_AS_NEW + ")";
 
     /**
      * Indexed values are cut to this length, because an index entry is limited to 2,700 bytes. The stored input still
@@ -123,8 +138,8 @@ public class RejectionStore {
     }
 
     /**
-     * Stores what consumers reject in a replay, unless the rejection exists already and is open or dismissed. Call it
-     * in {@link Database#inWriteTransaction}.
+     * Stores what consumers reject in a replay, unless {@link #findUnresolved} finds the rejection. Call it in
+     * {@link Database#inWriteTransaction}.
      *
      * @return the rejections that it has written
      */
@@ -143,9 +158,9 @@ public class RejectionStore {
         }
     }
 
-    /** Returns the ids of those rejections that exist, and are open or dismissed. */
+    /** Returns the ids of those rejections that exist, and are open, dismissed or recorded as a new event. */
     public Set<UUID> findUnresolved(List<NewRejection> rejections) {
-        return findIds(database.shared(), SELECT_IDS + " and resolution <> 'resolved'", rejections);
+        return findIds(database.shared(), SELECT_UNRESOLVED, rejections);
     }
 
     /**

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The consumer has recorded the event.
  *   <li>The event is rejected, but the consumer has since recorded a correction: an event with the same source, id and
  *       type. Providers send no corrections, so this does not apply to their valid events.
- *   <li>The consumer rejects the event, and has another rejection for it, which is open or was dismissed.
+ *   <li>The consumer rejects the event, and has another rejection for it, which is open, was dismissed or was recorded
+ *       as a new event.
  * </ul>
  */
 public final class DryRun {
@@ -42,7 +43,7 @@ public final class DryRun {
     private final List<RecordingResult> ledgerResults;
     private final Map<UUID, List<Recording>> recordings;
 
-    /** The ids of those {@link #rejectedByOthers} that are already stored, as open or dismissed rejections. */
+    /** The ids of those {@link #rejectedByOthers} that are already stored, and need not be stored again. */
     private Set<UUID> otherRejections = Set.of();
 
     private final boolean areInvalidEventsCorrected;

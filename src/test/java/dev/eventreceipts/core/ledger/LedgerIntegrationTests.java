@@ -19,6 +19,7 @@ import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.DeliveryState;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Header;
+import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.Violation;
@@ -612,6 +613,34 @@ class LedgerIntegrationTests {
                     .containsEntry("unhandled", false)
                     .containsEntry("closed_at", null)
                     .containsEntry("receipts", null);
+        }
+
+        @Test
+        void anotherDeliveryReopensARejectionThatWasResolvedWithoutReceipts() {
+            UUID rejection = rejection(record(rejected(id, "paid"))).id();
+            resolve(rejection, List.of());
+
+            assertThat(rejection(record(rejected(id, "paid"))).isOpen()).isTrue();
+        }
+
+        @Test
+        void anotherDeliveryIsOnlyCountedIfTheInputWasRecordedUnderAnotherId() {
+            UUID rejection = rejection(record(rejected(id, "paid"))).id();
+            List<UUID> receipts = List.of(Ids.receiptId(ReceiverClient.SOURCE, id + "~1", "a@1"));
+            resolve(rejection, receipts);
+
+            Rejection retried = rejection(record(rejected(id, "paid")));
+
+            assertThat(retried.isResolved()).isTrue();
+            assertThat(retried.count()).isEqualTo(2);
+            assertThat(retried.receipts()).isEqualTo(receipts);
+            assertThat(retried.view().closedAt()).isNotNull();
+        }
+
+        private void resolve(UUID rejection, List<UUID> receipts) {
+            jdbc.sql("""
+                    update event_receipts_rejection
+                    set resolution = 'resolved', closed_at = last_seen_at, receipts = ? where id = ?""").params(SqlValues.ids(receipts), rejection).update();
         }
 
         @Test

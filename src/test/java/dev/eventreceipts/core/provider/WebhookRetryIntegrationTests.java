@@ -14,6 +14,8 @@ import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.support.database.Database;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +34,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /** Which webhooks with a known id are duplicates. The consumer reads no field. */
 class WebhookRetryIntegrationTests {
@@ -43,6 +48,7 @@ class WebhookRetryIntegrationTests {
     private static final String REASON = "{\"reason\":\"another payment\"}";
     private static final ContractDirectory CONTRACTS = new ContractDirectory();
 
+    private static String database;
     private static RunningReceiver running;
     private static ReceiverClient ada;
 
@@ -82,7 +88,10 @@ class WebhookRetryIntegrationTests {
         for (String provider : List.of("adyen", "gitlab", "mailgun", "shopify", "stripe")) {
             settings.add("--event-receipts.producers.%s.secrets=%s".formatted(provider, SECRET));
         }
-        running = RunningReceiver.start(PostgresServer.newDatabase(), settings.toArray(String[]::new));
+        settings.add("--event-receipts.producers.connect.webhook=stripe");
+        settings.add("--event-receipts.producers.connect.secrets=" + SECRET);
+        database = PostgresServer.newDatabase();
+        running = RunningReceiver.start(database, settings.toArray(String[]::new));
         ada = running.client().asOperator("ada");
     }
 
@@ -236,12 +245,70 @@ class WebhookRetryIntegrationTests {
         assertThat(ada.get("/messages/" + recorded.at("/receipts/0/id")).at("/consumer"))
                 .isEqualTo("all");
         assertThat(ada.get(conflict).at("/resolution")).isEqualTo("resolved");
-        String retry = stripe(200, 0).send().at("/rejection");
-        assertThat(ada.postJson(retry + "/record-as-new", REASON).line()).isEqualTo(DUPLICATE);
+        Response retry = stripe(200, 0).send();
+        assertThat(retry.line()).isEqualTo(CONFLICT);
+        assertThat(retry.at("/rejection")).isEqualTo(conflict);
         assertThat(ada.postJson(conflict + "/record-as-new", REASON).status()).isEqualTo(409);
 
         erase("stripe", recorded.at("/event/id"));
         assertThat(ada.get(conflict).status()).isEqualTo(404);
+    }
+
+    /** An older release reopens the rejection during a rolling deployment, and so does the statement here. */
+    @Test
+    void reopenedConflictIsNotRecordedASecondTime() {
+        stripe(100, 1).send();
+        String conflict = stripe(200, 1).send().at("/rejection");
+        String receipt = ada.postJson(conflict + "/record-as-new", REASON).at("/receipts/0/href");
+        PostgresServer.execute(database, """
+                update event_receipts_rejection set seen = seen + 1, resolution = 'open', closed_at = null, receipts = null
+                where event_id = '%s'""".formatted(id));
+
+        assertThat(ada.postJson(conflict + "/record-as-new", REASON).line()).isEqualTo(DUPLICATE);
+        assertThat(ada.get(conflict).at("/receipts/0")).isEqualTo(receipt);
+    }
+
+    @Test
+    void conflictIsClosedAlthoughARetryIsCountedWhileItIsRecordedAsNew() throws SQLException {
+        stripe(100, 1).send();
+        String conflict = stripe(200, 1).send().at("/rejection");
+        var observer = new JdbcTemplate(new DriverManagerDataSource(database, "postgres", "postgres"));
+        String isWaiting = """
+                select count(*) > 0 from pg_stat_activity
+                where datname = current_database() and wait_event_type = 'Lock' and query like '%rejection%for update'""";
+
+        try (Connection retry = PostgresServer.connect(database)) {
+            retry.setAutoCommit(false);
+            new JdbcTemplate(new SingleConnectionDataSource(retry, true))
+                    .update("update event_receipts_rejection set seen = seen + 1 where event_id = ?", id);
+            var recorded = CompletableFuture.supplyAsync(() -> ada.postJson(conflict + "/record-as-new", REASON));
+            await().until(() -> Boolean.TRUE.equals(observer.queryForObject(isWaiting, Boolean.class)));
+            retry.commit();
+            assertThat(recorded.join().status()).isEqualTo(201);
+        }
+
+        assertThat(ada.get(conflict).at("/resolution")).isEqualTo("resolved");
+    }
+
+    @Test
+    void replayResolvesAnUnhandledWebhookWhoseRetryWasRecordedAsNew() {
+        String unhandled = sendToConnect(200).at("/rejection");
+        CONTRACTS.write("late", "{ id: late, from: [connect], types: [paid] }");
+        running.bean(ContractRegistry.class).reload();
+        sendToConnect(100);
+        String conflict = sendToConnect(200).at("/rejection");
+        ada.postJson(conflict + "/record-as-new", REASON);
+
+        ada.post(unhandled + "/replay", Map.of(), "");
+
+        assertThat(ada.get(conflict).at("/resolution")).isEqualTo("resolved");
+        assertThat(ada.get(unhandled).at("/resolution")).isEqualTo("resolved");
+    }
+
+    /** Sends to a second endpoint for Stripe, to which no consumer subscribes at first. */
+    private Response sendToConnect(int amount) {
+        OutgoingWebhook request = stripe(amount, 1).sign();
+        return running.client().post("/webhooks/connect", request.headers(), request.body());
     }
 
     @Test
