@@ -1,6 +1,6 @@
 package dev.eventreceipts.console;
 
-import dev.eventreceipts.console.EventHistoryPage.Step;
+import dev.eventreceipts.console.EventTimeline.Step;
 import dev.eventreceipts.outbound.outbox.Failures;
 import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;

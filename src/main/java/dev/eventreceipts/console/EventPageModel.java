@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -31,6 +32,7 @@ import org.springframework.util.StringUtils;
  * @param opened the rejection that the operator has opened; null on the page of a receipt
  * @param outcomes one for each consumer, and one without a consumer if validation has rejected the event. The headline
  *     names the first
+ * @param origins the rejections whose input an operator has recorded as this event
  * @param seenAt the database's time before the messages were read
  */
 record EventPageModel(
@@ -40,17 +42,22 @@ record EventPageModel(
         List<EventRow> outcomes,
         List<ShownMessage> messages,
         List<RejectedContent> rejectedContents,
-        List<EventHistoryPage.Step> timeline,
+        List<Rejection> origins,
+        List<EventTimeline.Step> timeline,
         Instant seenAt) {
 
     /** The page shows at most this many of the values in a receipt. */
     private static final int MAX_VALUES = 40;
 
+    /** The attributes of the content that the page shows. Other events may have the same source and id. */
     public EventSummary event() {
-        return history.event().abbreviated();
+        return content.attributes().abbreviated();
     }
 
     public String headline() {
+        if (opened != null && opened.isRecordedAsNew()) {
+            return "Recorded as a new event for " + opened.consumer();
+        }
         EventRow row = outcomes.get(0);
         String consumer = Objects.requireNonNullElse(row.consumer(), "the receiver");
         return switch (row.outcome()) {
@@ -85,11 +92,19 @@ record EventPageModel(
         return !shown.message.outcome().isDelivered() && (opened == null || !opened.isOpen());
     }
 
+    /**
+     * Names the last result, which the message keeps when its attempts are removed. Without a result, the heading names
+     * only the outcome, because attempts may have failed before an operator's retry.
+     */
     public String headingOf(ShownMessage shown) {
-        String result = shown.message.findLastFailure().map(PastAttempt::result).orElse("No failed attempt");
+        OutboxMessage message = shown.message;
+        Optional<String> result =
+                message.findLastFailure().map(PastAttempt::result).or(() -> Optional.ofNullable(message.result()));
+        String outcome = message.outcome().toString();
         return messages.size() > 1
-                ? "%s, %s: %s".formatted(shown.message.consumer(), shown.message.outcome(), result)
-                : result;
+                ? message.consumer() + ", " + outcome
+                        + result.map(text -> ": " + text).orElse("")
+                : result.orElse(StringUtils.capitalize(outcome));
     }
 
     public DecisionButtons buttonsFor(ShownMessage shown) {
@@ -135,7 +150,7 @@ record EventPageModel(
     }
 
     public boolean hasAttributes() {
-        EventSummary event = history.event();
+        EventSummary event = content.attributes();
         return Stream.of(event.id(), event.source(), event.type(), event.subject())
                 .anyMatch(Objects::nonNull);
     }
@@ -150,7 +165,7 @@ record EventPageModel(
 
     /** Whether the page has the event's source and id, and neither is abbreviated. */
     private boolean hasWholeIdentity() {
-        EventSummary event = history.event();
+        EventSummary event = content.attributes();
         return event.source() != null && event.id() != null && !event.hasLongIdentity();
     }
 
@@ -163,6 +178,7 @@ record EventPageModel(
      * @param position null unless the input is a rejected Kafka record
      */
     record Content(
+            EventSummary attributes,
             String payload,
             @Nullable ValidEvent event,
             @Nullable UUID downloadId,
@@ -212,6 +228,10 @@ record EventPageModel(
                 return "Retry sends this event too. If it is a copy of the delivered event, that repeats the effect.";
             }
             return canSend && message.mayHaveArrived() ? DecisionService.RETRY_WARNING : null;
+        }
+
+        public boolean lacksFailedAttempts() {
+            return message.failures() > 0 && message.history().isEmpty();
         }
 
         public boolean isUnfinished() {

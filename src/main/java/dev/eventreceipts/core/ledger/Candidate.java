@@ -182,12 +182,17 @@ public sealed interface Candidate {
 
         /** The reverse of {@link #withUniqueId}. Returns any other event unchanged. */
         public Valid withOriginalId() {
-            int tilde = event.id().lastIndexOf('~');
-            if (tilde < 1 || provider == null) {
-                return this;
-            }
-            Valid original = withId(event.id().substring(0, tilde));
-            return original.withUniqueId().event.id().equals(event.id()) ? original : this;
+            return findOriginalId(event.id())
+                    .filter(id -> provider != null)
+                    .map(this::withId)
+                    .filter(original -> original.withUniqueId().event.id().equals(event.id()))
+                    .orElse(this);
+        }
+
+        /** Finds the id from which {@link #withUniqueId} may have derived this one. A producer may use a tilde too. */
+        public static Optional<String> findOriginalId(String id) {
+            int tilde = id.lastIndexOf('~');
+            return tilde < 1 ? Optional.empty() : Optional.of(id.substring(0, tilde));
         }
 
         private Valid withId(String id) {

@@ -181,6 +181,10 @@ public class StoredReceipt implements Sized {
         return lastDuplicateAt;
     }
 
+    public boolean inputDiffered() {
+        return inputDiffered;
+    }
+
     public String href() {
         return view().href();
     }

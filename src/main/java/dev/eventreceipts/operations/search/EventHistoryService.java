@@ -2,6 +2,7 @@ package dev.eventreceipts.operations.search;
 
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Ids;
+import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.ledger.ReceiptRepository;
@@ -18,6 +19,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import org.springframework.stereotype.Service;
 
 /** Finds everything about one event. */
@@ -69,17 +71,27 @@ public class EventHistoryService {
      */
     public History find(String source, String id) {
         List<StoredReceipt> recorded = findReceipts(source, id);
-        List<Rejection> rejected = rejections
-                .search()
-                .where(RecordedEvent.isAbout("", source, id))
-                .read(LARGEST_PAGE)
-                .items();
+        List<Rejection> rejected = findRejections(source, id);
         boolean isUnknown = recorded.isEmpty() && rejected.isEmpty();
         ProblemType.NOT_FOUND.throwIf(isUnknown, "No event with this source and id was delivered.");
         EventSummary event = recorded.isEmpty()
                 ? rejected.get(0).event()
                 : recorded.get(0).event().summary();
         return new History(event, loadContents(recorded), reverse(recorded), reverse(rejected));
+    }
+
+    /** Finds the rejections whose input an operator has recorded as this event. They have the provider's own id. */
+    public List<Rejection> findOrigins(History history) {
+        if (history.receipts().isEmpty()) {
+            return List.of();
+        }
+        RecordedEvent event = history.receipts().get(0).event();
+        List<UUID> receiptIds =
+                history.receipts().stream().map(StoredReceipt::id).toList();
+        return Candidate.Valid.findOriginalId(event.eventId()).stream()
+                .flatMap(id -> findRejections(event.source(), id).stream())
+                .filter(rejection -> !Collections.disjoint(rejection.receipts(), receiptIds))
+                .toList();
     }
 
     /**
@@ -105,6 +117,14 @@ public class EventHistoryService {
                 .among(ledgerQueries.isOfEvents(List.of(Ids.lowest(source, id))))
                 .where(RecordedEvent.isAbout("event.", source, id))
                 .fetching("event")
+                .read(LARGEST_PAGE)
+                .items();
+    }
+
+    private List<Rejection> findRejections(String source, String id) {
+        return rejections
+                .search()
+                .where(RecordedEvent.isAbout("", source, id))
                 .read(LARGEST_PAGE)
                 .items();
     }
