@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -80,9 +81,16 @@ public class ProducerActivity implements AutoCloseable {
         }
     }
 
-    /** Records an authenticated delivery, whatever its outcome. */
+    /**
+     * Records an authenticated delivery, whatever its outcome. While no producers are configured, all deliveries are
+     * recorded under an empty name.
+     */
     public void recordEvent(@Nullable String producer) {
-        if (producer != null && producers.names().contains(producer)) {
+        if (producer == null) {
+            if (producers.names().isEmpty()) {
+                events.put("", clock.instant());
+            }
+        } else if (producers.names().contains(producer)) {
             events.put(producer, clock.instant());
             if (cloudEventsSender.equals(ANY_CLOUD_EVENTS_PRODUCER) && !producers.isProvider(producer)) {
                 events.put(ANY_CLOUD_EVENTS_PRODUCER, clock.instant());
@@ -130,11 +138,17 @@ public class ProducerActivity implements AutoCloseable {
         database.runInWriteTransaction(() -> lock(producer));
     }
 
-    /** When each producer last sent an authenticated delivery, whatever its outcome. */
+    /**
+     * When each producer last sent an authenticated delivery, whatever its outcome. Includes the deliveries that this
+     * instance has not written to the database yet.
+     */
     public Map<String, Instant> findLastEvents() {
-        return findAll().stream()
+        Map<String, Instant> last = new HashMap<>(events);
+        findAll().stream()
                 .filter(state -> state.lastEventAt().isAfter(Instant.EPOCH))
-                .collect(Collectors.toMap(ProducerState::name, ProducerState::lastEventAt));
+                .forEach(state ->
+                        last.merge(state.name(), state.lastEventAt(), BinaryOperator.maxBy(Instant::compareTo)));
+        return last;
     }
 
     /** The periods whose events the producer must redeliver, at most one for each kind of incident. */

@@ -99,6 +99,9 @@ class DeliveryMonitor {
         if (producer == null) {
             return;
         }
+        if (cause == GapCause.TOO_LARGE) { // Its body was not read, so it has not been reported as received.
+            activity.recordEvent(producer);
+        }
         activity.recordGap(producer, cause, arrivedAt, clock.instant());
         if (logLimits.computeIfAbsent(producer, any -> new LogLimit()).tryAcquire()) {
             log.warn("A delivery from {} was not stored, and was answered {}", producer, response);

@@ -22,6 +22,7 @@ import dev.eventreceipts.fixtures.RunningReceiver;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -162,6 +163,21 @@ class EventCheckIntegrationTests {
         assertThat(responses).map(Response::status).containsExactly(200, 400, 401, 403, 413, 415, 422, 422, 503);
         assertThat(readTraces()).isEqualTo(before);
         assertThat(count("event_receipts.authentication.failures")).isEqualTo(failures + 1);
+    }
+
+    @Test
+    void oversizedDeliveryIsTheLastEventOfItsProducerUnlikeAnOversizedCheck() {
+        String oversized = event("order", PAID) + " ".repeat(70_000);
+        ProducerActivity activity = running.bean(ProducerActivity.class);
+        running.runTasksOf(ProducerActivity.class);
+        Map<String, Instant> before = activity.findLastEvents();
+
+        assertThat(check(STRUCTURED, oversized).status()).isEqualTo(413);
+        assertThat(activity.findLastEvents()).isEqualTo(before);
+
+        assertThat(post("/events", "shop", STRUCTURED, oversized).status()).isEqualTo(413);
+        running.runTasksOf(ProducerActivity.class);
+        assertThat(activity.findLastEvents().get("shop")).isAfter(before.getOrDefault("shop", Instant.EPOCH));
     }
 
     @Test
