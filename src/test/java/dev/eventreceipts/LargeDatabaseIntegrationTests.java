@@ -26,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -295,6 +297,10 @@ class LargeDatabaseIntegrationTests {
 
             awaitEmpty("/messages?consumer=billing@1&outcome=failed");
             awaitEmpty("/rejections" + LARGEST_INCIDENT + "&resolution=open");
+            Matcher step = Pattern.compile("href=\"([^\"]*)\"[^>]*>dismissed (\\d+) rejected events")
+                    .matcher(send("/console/activity").text());
+            assertThat(step.find()).isTrue();
+            assertThat(send(step.group(1) + "&export=jsonl").text()).hasLineCount(Integer.parseInt(step.group(2)));
         }
 
         @Test

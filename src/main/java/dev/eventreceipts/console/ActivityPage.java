@@ -42,6 +42,7 @@ class ActivityPage {
      * @param replay the replay that the action was about; null if there is none
      */
     record Row(
+            UUID id,
             AuditEntry.View entry,
             @Nullable String target,
             @Nullable ReplayJob replay) {
@@ -60,7 +61,7 @@ class ActivityPage {
         }
 
         /** The filter of a replay of rejections; null for other actions, and if it is too long for a link. */
-        public @Nullable RejectionFilter linkedFilter() {
+        private @Nullable RejectionFilter linkedFilter() {
             RejectionFilter filter = replay == null ? null : replay.selection().rejections();
             boolean fits = filter != null
                     && TextFormatter.fitInLink(
@@ -75,26 +76,41 @@ class ActivityPage {
             return fits ? filter : null;
         }
 
-        /** What a decision has changed, such as "an event" or "12 events". */
+        /** What a dismissal or a decision has changed, such as "an event" or "12 rejected events". */
         public String decided() {
-            boolean isSingle =
-                    entry.target().contains("/messages/") || entry.outcome().startsWith("1 ");
-            return isSingle ? "an event" : entry.outcome().replaceFirst("(?s) .*", "") + " events";
+            boolean isOfRejections = entry.action().equals("dismiss");
+            if (!isBulk() || entry.outcome().startsWith("1 ")) {
+                return isOfRejections ? "a rejected event" : "an event";
+            }
+            return entry.outcome().replaceFirst("(?s) .*", "") + (isOfRejections ? " rejected events" : " events");
+        }
+
+        /** Whether the action is a dismissal or a decision for which the audit log lists the events. */
+        private boolean isBulk() {
+            return !entry.action().equals("export") && path().matches("(?s)/rejections|/messages(\\?.*)?");
+        }
+
+        private String path() {
+            return entry.target().substring(Links.to("").length());
         }
 
         /** Returns the URL of the console page that shows what the action has changed. */
         public String url() {
-            String path = entry.target().substring(Links.to("").length());
-            String id = UriUtils.encode(path.replaceFirst("/[^/]*/", ""), StandardCharsets.UTF_8);
+            if (isBulk()) {
+                return Links.to("/console/events") + "?activity=" + id;
+            }
+            RejectionFilter filter = linkedFilter();
+            if (filter != null) {
+                return Links.to("") + EventPages.pathOf(filter, null);
+            }
+            String path = path();
+            String name = UriUtils.encode(path.replaceFirst("/[^/]*/", ""), StandardCharsets.UTF_8);
             return Links.to("/console")
-                    + path.replaceFirst("^/consumers/.*", "/consumer?id=" + id)
-                            .replaceFirst("^/messages/.*", "/receipts/" + id)
-                            .replaceFirst("^/messages\\?consumer=([^&]*).*", "/consumer?id=$1")
-                            .replaceFirst("^/messages$", "/events")
+                    + path.replaceFirst("^/consumers/.*", "/consumer?id=" + name)
+                            .replaceFirst("^/messages/.*", "/receipts/" + name)
                             .replaceFirst("^/console(/consumer$)?|(?<=^/events)\\.jsonl$", "")
-                            .replaceFirst("^/rejections$", "/events?resolution=dismissed")
                             .replaceFirst("^/erasures/.*", "/erasures")
-                            .replaceFirst("^/replays/.*", "/replay/" + id);
+                            .replaceFirst("^/replays/.*", "/replay/" + name);
         }
     }
 
@@ -102,9 +118,9 @@ class ActivityPage {
     String activity(Paging paging, Model model) {
         var listing = new Listing<>(
                 "at,operator,action,target,reason,outcome",
-                page -> audit.search().read(page).map(AuditEntry::view));
+                page -> audit.search().read(page));
         List<Row> rows = listing.show(paging, model).stream()
-                .map(entry -> new Row(entry, subjectOf(entry), replayOf(entry)))
+                .map(entry -> new Row(entry.id(), entry.view(), subjectOf(entry.view()), replayOf(entry.view())))
                 .toList();
         model.addAttribute("rows", rows);
         return "activity";

@@ -88,12 +88,17 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
          * Chooses the link of this layer's segments. Duplicates and requests that were turned away have left no events,
          * and have no link.
          */
-        public @Nullable String link(String events, String delivered, @Nullable String failures) {
+        public @Nullable Link link(String events, String delivered, @Nullable String failures) {
             return switch (this) {
-                case ACCEPTED, ACCEPTED_BY_CONSUMER -> events;
-                case REJECTED, REJECTED_BY_CONSUMER, UNHANDLED, FILTERED -> events + "&outcome=" + label;
-                case DELIVERED -> delivered;
-                case POSTPONED_ATTEMPT, FAILED_ATTEMPT -> failures;
+                case ACCEPTED -> new Link(events + "&accepted=on-arrival", "the events that were accepted on arrival");
+                case ACCEPTED_BY_CONSUMER ->
+                    new Link(events + "&accepted=by-consumer", "the events that were first recorded then");
+                case REJECTED, REJECTED_BY_CONSUMER ->
+                    new Link(events + "&outcome=rejected", "the events that were first rejected then, without retries");
+                case UNHANDLED, FILTERED -> new Link(events + "&outcome=" + label, "those that are still " + label);
+                case DELIVERED -> new Link(delivered, "the events that were last delivered then");
+                case POSTPONED_ATTEMPT, FAILED_ATTEMPT ->
+                    failures == null ? null : new Link(failures, "the events that are unfinished now");
                 case DUPLICATE, UNAUTHORIZED, UNAVAILABLE, DELAY -> null;
             };
         }
@@ -104,6 +109,14 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
             return values;
         }
     }
+
+    /**
+     * The link of a segment.
+     *
+     * @param opens what the list shows. A segment counts what happened, including each retry, whereas the list has each
+     *     stored event once and as it is now
+     */
+    record Link(String url, String opens) {}
 
     /** @param top the sum of this segment and those below it */
     record Segment(Layer layer, long value, long top) {}

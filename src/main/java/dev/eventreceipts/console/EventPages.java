@@ -3,22 +3,26 @@ package dev.eventreceipts.console;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.traffic.Traffic;
+import dev.eventreceipts.operations.search.ConsoleFilter;
 import dev.eventreceipts.operations.search.EventRow;
 import dev.eventreceipts.operations.search.EventSearch;
 import dev.eventreceipts.operations.search.ReceiptFilter;
+import dev.eventreceipts.operations.search.RejectionFilter;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.query.Position;
 import dev.eventreceipts.support.web.ProblemType;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +33,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.context.request.WebRequest;
 import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
+import org.springframework.web.util.UriUtils;
 
 /** The list of events, with its search and its filters. */
 @Controller
@@ -44,6 +49,9 @@ class EventPages {
 
     private static final Set<String> PAGING = Set.of("cursor", "limit", "shown");
     private static final int MAX_SUGGESTIONS = 100;
+
+    /** How many rows a page may have beyond its size, so that it ends with the last row of an event. */
+    private static final int SPARE_ROWS = 10;
 
     private final EventSearch eventSearch;
     private final Traffic traffic;
@@ -65,19 +73,20 @@ class EventPages {
      */
     @GetMapping("/console/events")
     String events(
-            ReceiptFilter filter,
-            EventSearch.RejectionCriteria details,
+            ReceiptFilter entered,
+            ConsoleFilter details,
             @RequestParam(required = false) @Nullable String period,
             Paging paging,
             @RequestParam(required = false) @Nullable Integer shown,
             WebRequest request,
             Model model) {
-        ReceiptFilter inPeriod =
-                period == null ? filter : filter.between(findStart(period, filter.from()), filter.to());
+        ReceiptFilter filter = eventSearch.strip(entered, details);
+        ReceiptFilter inPeriod = eventSearch.resolveProducer(
+                period == null ? filter : filter.between(findStart(period, filter.from()), filter.to()));
         var listing = new Listing<>(COLUMNS, page -> eventSearch.find(inPeriod, details, page));
         int before = Objects.requireNonNullElse(shown, 0);
         int missing = paging.size() - Math.floorMod(before, paging.size());
-        Progress progress = new Progress(listing.pages().apply(new Paging(missing, paging.cursor())), before, missing);
+        Progress progress = new Progress(readWholeEvents(listing, missing, paging.cursor()), before, missing);
         listing.addLinks(progress.found.next(), progress.total() > 0, model);
         addProgress(progress, model);
         if (progress.needsMore() && paging.cursor() == null) {
@@ -93,6 +102,19 @@ class EventPages {
                 .addAttribute("producers", producers.names())
                 .addAttribute("types", request.getHeader("HX-Request") == null ? suggestTypes() : List.of());
         return "events";
+    }
+
+    /** Reads this many rows and the remaining rows of their last event, which would otherwise be on two pages. */
+    private static Page<EventRow> readWholeEvents(Listing<EventRow> listing, int size, @Nullable String cursor) {
+        Page<EventRow> page = listing.pages().apply(new Paging(Math.min(size + SPARE_ROWS, Paging.MAX_LIMIT), cursor));
+        List<EventRow> rows = page.items();
+        for (int end = size; end < rows.size(); end++) {
+            EventRow last = rows.get(end - 1);
+            if (!eventOf(last).equals(eventOf(rows.get(end)))) {
+                return new Page<>(rows.subList(0, end), last.position().toString());
+            }
+        }
+        return page;
     }
 
     /**
@@ -155,7 +177,7 @@ class EventPages {
     private static List<Chip> findChips(WebRequest request) {
         List<Chip> chips = new ArrayList<>();
         request.getParameterMap().forEach((name, values) -> {
-            if (!values[0].isEmpty() && !PAGING.contains(name) && !WITHOUT_CHIP.contains(name)) {
+            if (!values[0].isBlank() && !PAGING.contains(name) && !WITHOUT_CHIP.contains(name)) {
                 chips.add(new Chip(name, values[0], urlWith(name)));
             }
         });
@@ -174,10 +196,49 @@ class EventPages {
         return "?" + Objects.toString(url.build().getQuery(), "");
     }
 
+    /**
+     * Returns the path of the list of the rejections that a filter selects, relative to the context path.
+     *
+     * @param resolution null for all
+     */
+    static String pathOf(RejectionFilter filter, @Nullable String resolution) {
+        Map<String, @Nullable Object> parameters = new LinkedHashMap<>();
+        parameters.put("outcome", filter.reason() == null ? EventOutcome.REJECTED : null);
+        parameters.put("resolution", resolution);
+        parameters.put("reason", filter.reason());
+        parameters.put("consumer", filter.consumer());
+        parameters.put("producer", filter.producer());
+        parameters.put("type", filter.type());
+        parameters.put("schemaVersionName", filter.schemaVersion());
+        parameters.put("source", filter.source());
+        parameters.put("id", filter.id());
+        parameters.put("subject", filter.subject());
+        parameters.put("from", filter.from());
+        parameters.put("to", filter.to());
+        parameters.put(
+                "lacks",
+                Stream.of("consumer", "producer", "type", "schemaVersionName")
+                        .filter(name -> "".equals(parameters.get(name)))
+                        .map(name -> name.replace("schemaVersionName", "version"))
+                        .collect(Collectors.joining(",")));
+        var path = new StringJoiner("&", "/console/events?", "");
+        parameters.forEach((name, value) -> {
+            String text = Objects.toString(value, "");
+            if (!text.isEmpty()) {
+                path.add(name + "=" + UriUtils.encode(text, StandardCharsets.UTF_8));
+            }
+        });
+        return path.toString();
+    }
+
+    private static Object eventOf(EventRow row) {
+        return row.event().id() == null ? row.position() : row.event();
+    }
+
     /** Puts the rows of each event together, sorted by consumer. */
     private static List<List<EventRow>> group(List<EventRow> rows) {
-        Function<EventRow, Object> event = row -> row.event().id() == null ? row.position() : row.event();
-        var groups = rows.stream().collect(Collectors.groupingBy(event, LinkedHashMap::new, Collectors.toList()));
+        var groups = rows.stream()
+                .collect(Collectors.groupingBy(EventPages::eventOf, LinkedHashMap::new, Collectors.toList()));
         return groups.values().stream()
                 .map(group -> group.stream().sorted(EventRow.BY_CONSUMER).toList())
                 .toList();

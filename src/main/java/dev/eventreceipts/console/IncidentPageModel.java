@@ -95,6 +95,12 @@ record IncidentPageModel(
         return TextFormatter.quantity(count, incident.isAboutRemovedRecords() ? "record" : "request");
     }
 
+    /** The path of the list of the rejections that {@link #count} counts. The page must have a diagnosis. */
+    public String eventsPath() {
+        Diagnosis shown = Objects.requireNonNull(diagnosis);
+        return EventPages.pathOf(incident == null ? shown.cause().filter() : shown.filter(), isOpen() ? "open" : null);
+    }
+
     /** How many of the events were stored before the incident, while their type was unhandled. */
     public long formerlyUnhandled() {
         return incident != null

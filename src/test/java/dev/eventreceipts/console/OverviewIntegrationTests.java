@@ -178,7 +178,9 @@ class OverviewIntegrationTests {
         StringBuilder text = new StringBuilder();
         for (DomAttr link : open("/console/chart?" + chart)
                 .<DomAttr>getByXPath("//*[name()='a'][contains(*[name()='title'], ' %s')]/@href".formatted(label))) {
-            open(link.getValue()).querySelectorAll("main table, #backlog").forEach(each -> text.append(oneLine(each)));
+            open(link.getValue())
+                    .querySelectorAll("#events, #messages, #backlog")
+                    .forEach(each -> text.append(oneLine(each)));
         }
         return text.toString();
     }

@@ -52,6 +52,10 @@ public record MessageFilter(
         return new MessageFilter(outcome, result, null, consumer, null, null, null, null, null);
     }
 
+    public MessageFilter between(@Nullable Instant from, @Nullable Instant to) {
+        return new MessageFilter(outcome, result, resultVersion, consumer, source, id, type, from, to);
+    }
+
     /** This filter without the messages that have changed after a time. */
     MessageFilter until(Instant time) {
         Instant end = time.plus(1, ChronoUnit.MICROS);

@@ -1,16 +1,21 @@
 package dev.eventreceipts.operations.search;
 
 import dev.eventreceipts.core.ledger.EventOutcome;
+import dev.eventreceipts.core.ledger.StoredReceipt;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.Resolution;
+import dev.eventreceipts.support.audit.AuditItemTable;
 import dev.eventreceipts.support.query.Conditions;
 import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.query.Position;
+import dev.eventreceipts.support.query.Search;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Sort.Direction;
@@ -26,30 +31,56 @@ public class EventSearch {
 
     private final ReceiptSearch receiptSearch;
     private final RejectionSearch rejectionSearch;
+    private final AuditItemTable auditItems;
+    private final ProducerRegistry producers;
 
-    EventSearch(ReceiptSearch receiptSearch, RejectionSearch rejectionSearch) {
+    EventSearch(
+            ReceiptSearch receiptSearch,
+            RejectionSearch rejectionSearch,
+            AuditItemTable auditItems,
+            ProducerRegistry producers) {
         this.receiptSearch = receiptSearch;
         this.rejectionSearch = rejectionSearch;
+        this.auditItems = auditItems;
+        this.producers = producers;
     }
 
-    /** The filters that only rejections can match. See {@link RejectionFilter}. */
-    public record RejectionCriteria(
-            @Nullable String reason, @Nullable String resolution) {
+    /**
+     * Removes the spaces around the texts of a filter, because they usually come from pasting. They stay if an event
+     * matches with them, because an id or a type may begin or end with a space.
+     */
+    public ReceiptFilter strip(ReceiptFilter filter, ConsoleFilter details) {
+        ReceiptFilter stripped = filter.strip();
+        return stripped.equals(filter) || hasMatch(filter, details) ? filter : stripped;
+    }
 
-        boolean isEmpty() {
-            return reason == null && resolution == null;
-        }
+    /**
+     * Reads the filter's producer as a source if there is no such producer, because the list shows the source of an
+     * event that has no producer in the same column.
+     */
+    public ReceiptFilter resolveProducer(ReceiptFilter filter) {
+        String name = filter.producer();
+        boolean isSource = name != null
+                && (filter.source() == null || name.equals(filter.source()))
+                && producers.find(name).isEmpty()
+                && !hasMatch(ReceiptFilter.ofProducer(name), ConsoleFilter.NONE);
+        return isSource ? filter.withSender(null, name) : filter;
+    }
+
+    private boolean hasMatch(ReceiptFilter filter, ConsoleFilter details) {
+        return !find(filter, details, Paging.first(1)).items().isEmpty();
     }
 
     /** Newest first. Even a short or empty page may have a next page. */
-    public Page<EventRow> find(ReceiptFilter filter, RejectionCriteria details, Paging paging) {
+    public Page<EventRow> find(ReceiptFilter filter, ConsoleFilter details, Paging paging) {
+        details.validate();
         EventOutcome outcome = filter.findOutcome().orElse(null);
-        boolean wantsReceipts = details.isEmpty() && (outcome == null || !outcome.isOfRejections());
+        boolean wantsReceipts = !details.selectsOnlyRejections() && (outcome == null || !outcome.isOfRejections());
         boolean wantsRejections = (outcome == null || !outcome.rejections().isEmpty())
                 && !Boolean.TRUE.equals(filter.filtered())
-                && filter.duplicatedFrom() == null;
-        Page<EventRow> accepted =
-                wantsReceipts ? receiptSearch.find(filter, paging).map(EventRow::of) : NONE;
+                && filter.duplicatedFrom() == null
+                && details.accepted() == null;
+        Page<EventRow> accepted = wantsReceipts ? findReceipts(filter, details, paging) : NONE;
         if (!wantsRejections) {
             return accepted;
         }
@@ -65,7 +96,7 @@ public class EventSearch {
      * Finds the rows after the cursor whose event id or subject equals the search term. Indexes find these rows at
      * once, however old they are, whereas the scan of the payloads may need many pages to reach them.
      */
-    public List<EventRow> findByIdOrSubject(ReceiptFilter filter, RejectionCriteria details, Paging paging) {
+    public List<EventRow> findByIdOrSubject(ReceiptFilter filter, ConsoleFilter details, Paging paging) {
         if (filter.q() == null || filter.id() != null || filter.subject() != null) {
             return List.of();
         }
@@ -82,20 +113,40 @@ public class EventSearch {
                 position, rejection.event(), rejection.producer(), rejection.consumer(), outcome, null, rejection);
     }
 
-    private Page<EventRow> findRejections(ReceiptFilter filter, RejectionCriteria details, Paging paging) {
+    private Page<EventRow> findReceipts(ReceiptFilter filter, ConsoleFilter details, Paging paging) {
+        Search<StoredReceipt> search = details.selectsAcceptedOnArrival()
+                ? receiptSearch.searchAcceptedOnArrival(filter)
+                : receiptSearch.search(filter);
+        // A message has the id of its receipt.
+        return read(search.fetching("event"), details.activity(), "/messages/", paging)
+                .map(EventRow::of);
+    }
+
+    private Page<EventRow> findRejections(ReceiptFilter filter, ConsoleFilter details, Paging paging) {
         EventOutcome outcome = filter.findOutcome().orElse(null);
         // A resolved rejection is listed only on request, because its receipt says what became of the event.
-        boolean wantsResolved = outcome != null || !details.isEmpty();
+        boolean wantsResolved = outcome != null || details.selectsOnlyRejections() || details.activity() != null;
         Specification<Rejection> isResolved = Conditions.equal("resolution", Resolution.RESOLVED);
-        return rejectionSearch
+        Search<Rejection> search = rejectionSearch
                 .searchInSlices(
                         filter.toRejectionFilter(details),
                         outcome,
                         filter.findTerm().orElse(null))
                 .where(Conditions.between("firstSeenAt", filter.receivedFrom(), filter.receivedTo()))
-                .where(wantsResolved ? Specification.unrestricted() : Specification.not(isResolved))
-                .read(paging)
-                .map(this::toRow);
+                .where(wantsResolved ? Specification.unrestricted() : Specification.not(isResolved));
+        return read(search, details.activity(), "/rejections/", paging).map(this::toRow);
+    }
+
+    /**
+     * @param activity null for all rows; otherwise the audit entry whose items are read
+     * @param path how the audit log's paths of these rows begin
+     */
+    private <T> Page<T> read(Search<T> search, @Nullable UUID activity, String path, Paging paging) {
+        if (activity == null) {
+            return search.read(paging);
+        }
+        List<UUID> ids = auditItems.findIds(activity, path);
+        return ids.isEmpty() ? new Page<>(List.of(), null) : search.among(ids).read(paging);
     }
 
     /**

@@ -13,6 +13,7 @@ import jakarta.persistence.criteria.Path;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
 import tools.jackson.databind.node.StringNode;
@@ -103,19 +104,44 @@ public record ReceiptFilter(
         return copy(id, subject, from, to);
     }
 
+    static ReceiptFilter ofProducer(String producer) {
+        return ALL.withSender(producer, null);
+    }
+
+    ReceiptFilter withSender(@Nullable String producer, @Nullable String source) {
+        return copy(producer, source, id, subject, from, to, text -> text);
+    }
+
+    /** This filter without the spaces around its texts. A text that has only spaces no longer filters. */
+    ReceiptFilter strip() {
+        return copy(
+                producer, source, id, subject, from, to, text -> text == null || text.isBlank() ? null : text.strip());
+    }
+
     private ReceiptFilter copy(
             @Nullable String id, @Nullable String subject, @Nullable Instant from, @Nullable Instant to) {
+        return copy(producer, source, id, subject, from, to, text -> text);
+    }
+
+    private ReceiptFilter copy(
+            @Nullable String producer,
+            @Nullable String source,
+            @Nullable String id,
+            @Nullable String subject,
+            @Nullable Instant from,
+            @Nullable Instant to,
+            Function<@Nullable String, @Nullable String> change) {
         return new ReceiptFilter(
                 q,
                 outcome,
-                consumer,
-                producer,
-                source,
-                id,
-                type,
-                subject,
+                change.apply(consumer),
+                change.apply(producer),
+                change.apply(source),
+                change.apply(id),
+                change.apply(type),
+                change.apply(subject),
                 schemaVersion,
-                schemaVersionName,
+                change.apply(schemaVersionName),
                 filtered,
                 from,
                 to,
@@ -168,19 +194,18 @@ public record ReceiptFilter(
     }
 
     /** The same filter for rejections, as far as a {@link RejectionFilter} can express it. */
-    RejectionFilter toRejectionFilter(EventSearch.RejectionCriteria details) {
-        String version = Objects.toString(schemaVersion, schemaVersionName);
+    RejectionFilter toRejectionFilter(ConsoleFilter details) {
         return new RejectionFilter(
                 null,
                 details.resolution(),
                 details.reason(),
-                consumer,
-                producer,
+                details.valueOf("consumer", consumer),
+                details.valueOf("producer", producer),
                 source,
                 id,
-                type,
+                details.valueOf("type", type),
                 subject,
-                version,
+                details.valueOf("version", Objects.toString(schemaVersion, schemaVersionName)),
                 from,
                 to);
     }

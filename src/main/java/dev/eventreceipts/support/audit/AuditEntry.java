@@ -37,7 +37,7 @@ public class AuditEntry {
     @SuppressWarnings("NullAway.Init")
     protected AuditEntry() {}
 
-    UUID id() {
+    public UUID id() {
         return id;
     }
 

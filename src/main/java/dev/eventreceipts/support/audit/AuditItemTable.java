@@ -55,6 +55,27 @@ public class AuditItemTable {
                 .column("target", String.class, target -> target));
     }
 
+    /**
+     * Finds the items that were added in the transaction of their entry, as those of a dismissal or a decision are.
+     * They have the entry's time, by which an index finds them.
+     *
+     * @param path how the paths of the wanted items begin, such as {@code /rejections/}
+     */
+    public List<UUID> findIds(UUID entry, String path) {
+        String select = "select target from event_receipts_audit_item where at = ? and entry = ?";
+        return writer
+                .jdbc()
+                .query(
+                        "select at from event_receipts_audit_entry where id = ?",
+                        (row, number) -> SqlValues.timestamp(SqlValues.readInstant(row, "at")),
+                        entry)
+                .stream()
+                .flatMap(at -> writer.jdbc().query(select, (row, number) -> row.getString(1), at, entry).stream())
+                .filter(target -> target.startsWith(path))
+                .map(target -> UUID.fromString(target.substring(path.length())))
+                .toList();
+    }
+
     /** The last 50 actions on the items with these paths, newest first. */
     public List<Action> find(List<String> targets) {
         Object paths = SqlValues.array(String.class, targets);

@@ -387,6 +387,18 @@ class QueryIntegrationTests {
         }
 
         @Test
+        void listOfTheEventsThatWereAcceptedOnArrivalLeavesOutRejectedOnes() {
+            String accepted = ReceiverClient.newId();
+            String rejected = ReceiverClient.newId();
+            receiver.binary(accepted, ReceiverClient.data(1, "paid"));
+            receiver.binary(rejected, ReceiverClient.data(99, "paid"));
+
+            assertThat(receiver.get("/console/events?accepted=on-arrival").text())
+                    .contains(accepted)
+                    .doesNotContain(rejected);
+        }
+
+        @Test
         void historyHasEverythingAboutOneEvent() {
             String id = ReceiverClient.newId();
             receiver.binary(id, ReceiverClient.data(1, "paid"));

@@ -62,10 +62,7 @@ class ReceiptFilterIntegrationTests {
 
     private List<String> findOutcomes(Map<String, Object> parameters) {
         ReceiptFilter filter = JsonMapper.shared().convertValue(parameters, ReceiptFilter.class);
-        return eventSearch
-                .find(filter, new EventSearch.RejectionCriteria(null, null), new Paging(10, null))
-                .items()
-                .stream()
+        return eventSearch.find(filter, ConsoleFilter.NONE, new Paging(10, null)).items().stream()
                 .map(row -> row.outcome().toString())
                 .toList();
     }

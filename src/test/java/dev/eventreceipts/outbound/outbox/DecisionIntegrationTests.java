@@ -201,8 +201,10 @@ class DecisionIntegrationTests {
             assertThat(readEvent(message)).contains("resent it to billing");
             HtmlPage activity = open("/console/activity");
             assertThat(activity.asNormalizedText()).contains("for billing@1, from=2020-01-01T00:00:00Z, id=" + id);
-            assertThat(activity.getAnchorByText("resent an event").getHrefAttribute())
-                    .isEqualTo("/console/consumer?id=billing%401");
+            HtmlPage resent = activity.getAnchorByText("resent an event").click();
+            assertThat(resent.querySelectorAll("a.row"))
+                    .singleElement()
+                    .satisfies(link -> assertThat(link.getTextContent()).isEqualTo(id));
             awaitOutcome(message, "delivered");
         }
 

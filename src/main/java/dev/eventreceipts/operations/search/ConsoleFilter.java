@@ -1,0 +1,50 @@
+package dev.eventreceipts.operations.search;
+
+import dev.eventreceipts.support.web.ProblemType;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The filters that the console's list of events has besides those of a {@link ReceiptFilter}. With them, the link of a
+ * number selects the events that the number counts.
+ *
+ * @param reason as in {@link RejectionFilter}, like {@code resolution}
+ * @param lacks the attributes that a rejection must not have, separated by commas: {@code consumer}, {@code producer},
+ *     {@code type} or {@code version}. An empty parameter cannot say that, because a form sends its empty fields
+ * @param accepted {@code by-consumer} for all receipts, or {@code on-arrival} for those of {@link AcceptedOnArrival}
+ * @param activity the id of the audit entry of a bulk action
+ */
+public record ConsoleFilter(
+        @Nullable String reason,
+        @Nullable String resolution,
+        @Nullable String lacks,
+        @Nullable String accepted,
+        @Nullable UUID activity) {
+
+    public static final ConsoleFilter NONE = new ConsoleFilter(null, null, null, null, null);
+
+    void validate() {
+        ProblemType.INVALID_PARAMETER.throwIf(
+                lacks != null
+                        && !List.of("consumer", "producer", "type", "version").containsAll(List.of(lacks.split(","))),
+                "lacks must list consumer, producer, type or version, separated by commas.");
+        ProblemType.INVALID_PARAMETER.throwIf(
+                accepted != null && !accepted.matches("by-consumer|on-arrival"),
+                "accepted must be by-consumer or on-arrival.");
+    }
+
+    boolean selectsOnlyRejections() {
+        return reason != null || resolution != null || lacks != null;
+    }
+
+    boolean selectsAcceptedOnArrival() {
+        return "on-arrival".equals(accepted);
+    }
+
+    /** An attribute's value for a {@link RejectionFilter}, in which an empty string means that it is absent. */
+    @Nullable
+    String valueOf(String attribute, @Nullable String wanted) {
+        return wanted == null && lacks != null && lacks.contains(attribute) ? "" : wanted;
+    }
+}
