@@ -69,6 +69,14 @@ record BacklogView(Backlog backlog, Instant seenAt) {
         return backlog.missingTarget() == null;
     }
 
+    /** Whether events are pending, and nothing holds them back. */
+    boolean isSendingNow() {
+        return isSending()
+                && backlog.counts().pending().value() > 0
+                && !backlog.circuitBreakerOpen()
+                && backlog.blockedKeys().isEmpty();
+    }
+
     private boolean isSending() {
         return hasTarget() && !backlog.paused();
     }

@@ -98,7 +98,6 @@ class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
     @ModelAttribute
     void addAttributes(Model model) {
         model.addAttribute("operator", CurrentOperator.currentName())
-                .addAttribute("maySignOut", CurrentOperator.maySignOut())
                 .addAttribute("isAdmin", CurrentOperator.isAdmin())
                 .addAttribute("version", beans.getEnvironment().getProperty("spring.application.version"))
                 .addAttribute("hasApiPage", beans.containsBean("swaggerWelcome"))

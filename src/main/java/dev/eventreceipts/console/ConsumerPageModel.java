@@ -29,12 +29,18 @@ record ConsumerPageModel(
         List<Revision> revisions,
         @Nullable Active active) {
 
-    /** Whether the page reloads its backlog, because a resend or the operator's decision is still taking effect. */
-    public boolean isFollowed() {
+    /** When the page reloads its backlog; null if no event is on its way, and no decision is still taking effect. */
+    public @Nullable String refreshTrigger() {
         Backlog backlog = view.backlog();
-        boolean hasEventsLeft =
-                inBackground ? !backlog.isEmpty() : backlog.counts().onTheWay().value() > 0;
-        return isResending || (decided != null && hasEventsLeft);
+        if (isResending || (inBackground && !backlog.isEmpty())) {
+            return RefreshTrigger.SOON;
+        }
+        if (backlog.counts().onTheWay().value() == 0) {
+            return null;
+        }
+        return decided != null || view.isSendingNow()
+                ? RefreshTrigger.SOON
+                : RefreshTrigger.after(backlog.paused() ? null : backlog.nextAttemptAt(), view.seenAt());
     }
 
     /** @param text the contract as YAML */

@@ -6,7 +6,6 @@ import dev.eventreceipts.operations.message.DecisionService;
 import dev.eventreceipts.operations.retention.ErasureService;
 import dev.eventreceipts.operations.retention.ErasureView;
 import dev.eventreceipts.support.security.CurrentOperator;
-import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.util.List;
 import java.util.UUID;
@@ -50,12 +49,8 @@ class ErasurePages {
 
     @PostMapping("/console/erasures/preview")
     String preview(Form form, Model model) {
-        try {
-            ErasureView.Preview preview = erasures.preview(form.toScope());
-            model.addAttribute("preview", preview).addAttribute("dismissWarning", dismissWarning(preview));
-        } catch (ProblemException e) {
-            model.addAttribute("error", e.getBody().getDetail());
-        }
+        ErasureView.Preview preview = erasures.preview(form.toScope());
+        model.addAttribute("preview", preview).addAttribute("dismissWarning", dismissWarning(preview));
         return list(model);
     }
 

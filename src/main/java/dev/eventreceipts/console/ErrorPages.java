@@ -22,7 +22,12 @@ import org.springframework.http.HttpStatusCode;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
+import org.springframework.util.ClassUtils;
+import org.springframework.validation.BindException;
+import org.springframework.validation.FieldError;
 import org.springframework.web.ErrorResponse;
+import org.springframework.web.HttpRequestMethodNotSupportedException;
+import org.springframework.web.bind.MissingServletRequestParameterException;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.method.annotation.MethodArgumentTypeMismatchException;
@@ -36,6 +41,9 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 /**
  * Shows a page instead of JSON when a page of the console fails, or when a browser opens an address that does not exist
  * or needs the unavailable database. All other errors are left to the REST API's handler.
+ *
+ * <p>If a form has failed, {@code console.js} shows the page's message in that form. Where the message names a
+ * parameter as its first word or in parentheses, the script names the field's label instead.
  */
 @Component
 class ErrorPages implements HandlerExceptionResolver, HandlerInterceptor, WebMvcConfigurer, Ordered {
@@ -57,6 +65,12 @@ class ErrorPages implements HandlerExceptionResolver, HandlerInterceptor, WebMvc
         if (isOfDatabase(e)) {
             return page(HttpStatus.SERVICE_UNAVAILABLE);
         }
+        if (e instanceof HttpRequestMethodNotSupportedException
+                && request.getMethod().equals("GET")
+                && request.getRequestURI().startsWith(request.getContextPath() + "/console/")) {
+            // Without the script, the result of a POST has the form's address, which a browser may open again.
+            return new ModelAndView("redirect:/console");
+        }
         if (!isOfPage) {
             boolean hasNoEndpoint = !(handler instanceof HandlerMethod);
             return hasNoEndpoint && e instanceof ErrorResponse error ? page(error.getStatusCode()) : null;
@@ -72,7 +86,28 @@ class ErrorPages implements HandlerExceptionResolver, HandlerInterceptor, WebMvc
                 && mismatch.getParameter().hasParameterAnnotation(PathVariable.class)) {
             return page(HttpStatus.NOT_FOUND);
         }
-        return e instanceof ErrorResponse || e instanceof TypeMismatchException ? page(HttpStatus.BAD_REQUEST) : null;
+        String invalid = describeInvalidParameter(e);
+        if (invalid != null) {
+            return page(HttpStatus.BAD_REQUEST, invalid);
+        }
+        return e instanceof ErrorResponse ? page(HttpStatus.BAD_REQUEST) : null;
+    }
+
+    /** Names the parameter that could not be bound. Spring's own messages would quote its value. */
+    private static @Nullable String describeInvalidParameter(Exception e) {
+        if (e instanceof MissingServletRequestParameterException missing) {
+            return missing.getParameterName() + " is required.";
+        }
+        FieldError field = e instanceof BindException invalid ? invalid.getFieldError() : null;
+        if (field != null && field.contains(TypeMismatchException.class)) {
+            return describeInvalidParameter(field.unwrap(TypeMismatchException.class));
+        }
+        if (e instanceof TypeMismatchException mismatch) {
+            Class<?> type = mismatch.getRequiredType();
+            boolean isNumber = type != null && ClassUtils.isAssignable(Number.class, type);
+            return mismatch.getPropertyName() + (isNumber ? " must be a whole number." : " is not valid.");
+        }
+        return null;
     }
 
     private static boolean isOfDatabase(Exception e) {

@@ -11,6 +11,7 @@ import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.operations.message.DecisionService;
 import dev.eventreceipts.operations.search.EventHistoryService.History;
 import dev.eventreceipts.operations.search.EventRow;
+import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.OutboxMessage.PastAttempt;
 import dev.eventreceipts.outbound.outbox.OutcomeCounts;
@@ -73,6 +74,21 @@ record EventPageModel(
             case FILTERED -> "Filtered by " + consumer;
             case UNHANDLED -> "No consumer subscribed to this type when it arrived";
         };
+    }
+
+    /** When the page reloads the outcomes and the timeline; null if no message is on its way. */
+    public @Nullable String refreshTrigger() {
+        List<ShownMessage> onTheWay =
+                messages.stream().filter(ShownMessage::isOnTheWay).toList();
+        Instant nextAttemptAt = onTheWay.stream()
+                .filter(shown -> shown.canSend && !shown.isPaused)
+                .map(ShownMessage::message)
+                .map(message -> message.state() == MessageState.PENDING
+                        ? Objects.requireNonNullElse(message.dueAt(), seenAt)
+                        : seenAt)
+                .min(Instant::compareTo)
+                .orElse(null);
+        return onTheWay.isEmpty() ? null : RefreshTrigger.after(nextAttemptAt, seenAt);
     }
 
     /** The name of the producer, or else the event's source. */
@@ -236,6 +252,10 @@ record EventPageModel(
 
         public boolean isUnfinished() {
             return OutcomeCounts.UNFINISHED.contains(message.outcome());
+        }
+
+        private boolean isOnTheWay() {
+            return message.outcome() == EventOutcome.PENDING || message.outcome() == EventOutcome.RETRYING;
         }
 
         /** Whether a message that was dismissed or superseded can still be retried. */

@@ -233,15 +233,6 @@ class ConsumerPageBrowserTests {
     }
 
     @Test
-    void processAgainWithoutAnEndSaysWhatToEnter() {
-        open("/consumer?id=letters&processAgain=true");
-
-        browser.findElement(By.cssSelector("#process-again ~ form button")).click();
-
-        Browsers.awaitText(browser, "main", "A resend needs an end");
-    }
-
-    @Test
     void versionsAreSortedByTheirNumbers() {
         open("/types?type=invoice.paid");
         assertThat(texts("td:nth-child(2)")).containsExactly("version 1", "version 3", "version 4", "version 10");

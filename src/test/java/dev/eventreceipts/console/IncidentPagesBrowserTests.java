@@ -283,7 +283,6 @@ class IncidentPagesBrowserTests {
     }
 
     private String text() {
-        return String.valueOf(
-                browser.executeScript("return document.readyState == 'complete' && document.body.innerText"));
+        return Browsers.text(browser, "body");
     }
 }

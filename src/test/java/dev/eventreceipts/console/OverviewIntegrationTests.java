@@ -233,6 +233,7 @@ class OverviewIntegrationTests {
                         : button.getEnclosingForm().getActionAttribute();
                 if (offers.add("POST " + page.getFullyQualifiedUrl(action).getPath()) && pressesButtons) {
                     browser.getCurrentWindow().setEnclosedPage(page);
+                    button.getEnclosingForm().getInputsByName("text").forEach(text -> text.setValue("nobody"));
                     pages.add(button.click());
                 }
             }

@@ -1,7 +1,6 @@
 package dev.eventreceipts.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.fixtures.Browsers;
 import dev.eventreceipts.fixtures.EventBuilder;
@@ -91,8 +90,6 @@ class RoundRobinBrowserTests {
     private void click(String label, String... expected) {
         browser.findElement(By.xpath("(//a | //button | //label)[contains(., '" + label + "')]"))
                 .click();
-        await().untilAsserted(() -> assertThat(String.valueOf(
-                        browser.executeScript("return document.readyState == 'complete' && document.body.innerText")))
-                .contains(expected));
+        Browsers.awaitText(browser, "body", expected);
     }
 }

@@ -65,7 +65,7 @@ public record MessageFilter(
     }
 
     /** Whether the selection stops growing: it has a last time, one event, or the version of a former release. */
-    boolean hasEnd() {
+    public boolean hasEnd() {
         return to != null || id != null || resultVersion != null;
     }
 

@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.security.authentication.AnonymousAuthenticationToken;
 import org.springframework.security.core.Authentication;
 import org.springframework.security.core.context.SecurityContextHolder;
-import org.springframework.security.web.authentication.preauth.PreAuthenticatedAuthenticationToken;
 
 /** Identifies the operator who has sent the current request. */
 public final class CurrentOperator {
@@ -27,13 +26,6 @@ public final class CurrentOperator {
     /** Whether the current request has the role {@code admin}. */
     public static boolean isAdmin() {
         return Role.ADMIN.isGrantedTo(SecurityContextHolder.getContext().getAuthentication());
-    }
-
-    /** Whether the operator has logged in at the console itself, and not at the host application. */
-    public static boolean maySignOut() {
-        return currentName() != null
-                && !(SecurityContextHolder.getContext().getAuthentication()
-                        instanceof PreAuthenticatedAuthenticationToken);
     }
 
     /**

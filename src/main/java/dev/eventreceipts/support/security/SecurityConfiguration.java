@@ -35,6 +35,7 @@ import org.springframework.security.web.authentication.LoginUrlAuthenticationEnt
 import org.springframework.security.web.authentication.SavedRequestAwareAuthenticationSuccessHandler;
 import org.springframework.security.web.authentication.logout.LogoutFilter;
 import org.springframework.security.web.csrf.CookieCsrfTokenRepository;
+import org.springframework.security.web.csrf.CsrfFilter;
 import org.springframework.security.web.firewall.HttpFirewall;
 import org.springframework.security.web.firewall.StrictHttpFirewall;
 import org.springframework.security.web.savedrequest.CookieRequestCache;
@@ -118,6 +119,7 @@ class SecurityConfiguration {
                                 response.sendRedirect(request.getContextPath() + LOGIN + "?error")))
                 .logout(logout -> logout.logoutUrl("/console/logout"))
                 .csrf(csrf -> csrf.csrfTokenRepository(tokens))
+                .addFilterBefore(SecurityConfiguration::exposeLogin, CsrfFilter.class)
                 .requestCache(cache -> cache.requestCache(pageBeforeLogin))
                 // When the session has expired, htmx reloads the whole page, which leads to the login.
                 .exceptionHandling(errors -> errors.defaultAuthenticationEntryPointFor(
@@ -127,6 +129,18 @@ class SecurityConfiguration {
                                 new LoginUrlAuthenticationEntryPoint(LOGIN), AnyRequestMatcher.INSTANCE))
                 .headers(headers -> headers.contentSecurityPolicy(policy -> policy.policyDirectives(PAGE_POLICY)))
                 .build();
+    }
+
+    /**
+     * Tells the layout who may sign out. It uses an attribute of the request, because the security context is already
+     * cleared when the servlet container forwards to an error page.
+     */
+    private static void exposeLogin(ServletRequest request, ServletResponse response, FilterChain chain)
+            throws IOException, ServletException {
+        if (!AccessRules.isStaticContent((HttpServletRequest) request)) {
+            request.setAttribute("consoleLogin", CurrentOperator.currentName());
+        }
+        chain.doFilter(request, response);
     }
 
     /** The REST API accepts HTTP Basic, a token of the OpenID provider, or the session of the console. */
