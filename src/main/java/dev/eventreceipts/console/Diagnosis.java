@@ -1,29 +1,29 @@
 package dev.eventreceipts.console;
 
-import dev.eventreceipts.console.RejectionDiagnosis.Forecast;
+import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.revision.Declaration;
+import dev.eventreceipts.operations.incident.FixedBy;
+import dev.eventreceipts.operations.incident.Forecast;
 import dev.eventreceipts.operations.incident.RejectionGroupService.Group;
 import dev.eventreceipts.operations.search.RejectionFilter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a group of events was rejected, and what to do next. If a replay has just closed the last open rejection, there
- * is neither a forecast nor steps.
+ * What a replay of an incident would do now, and how to repair the events that it would reject again.
  *
  * @param contract the active contract that concerns the events; null if there is none
- * @param forecast what a replay would do; null unless the cause is fixed
- * @param steps null if the cause is fixed
+ * @param steps null if a replay would reject no event, or if no rejection is open
  */
 record Diagnosis(
         Group group,
         @Nullable ConsumerContract contract,
-        @Nullable Forecast forecast,
+        Forecast forecast,
         @Nullable Steps steps) {
 
     public IncidentCause cause() {
@@ -34,26 +34,51 @@ record Diagnosis(
         return cause().wholeIncident();
     }
 
+    /** Whether a replay would resolve at least some of the rejections. */
     public boolean isFixed() {
-        return forecast != null;
+        return forecast.hasFixed();
     }
 
     /**
      * Whether other settings would make the stored events acceptable. An event that was too large is not stored whole.
      */
     public boolean needsConfiguration() {
-        boolean isProvidersConflict = steps != null && steps.isProvider && steps.analysis.isConflict();
-        return isProvidersConflict
-                || (group.fixedBy().isConfiguration() && !group.reasonType().isTooLarge());
+        return steps != null
+                && steps.fixedBy.isConfiguration()
+                && !steps.analysis.why.reason().isTooLarge();
     }
 
     public boolean needsOtherContract() {
-        return contract != null && !group.fixedBy().isConfiguration();
+        return contract != null && steps != null && !steps.fixedBy.isConfiguration();
     }
 
     /**
-     * The steps that lead to a repair.
+     * The events of an incident that have one and the same reason now.
      *
+     * @param isWholeIncident whether the incident has no other events, as far as is known
+     * @param isSample whether events that were not examined may have the reason too
+     * @param oldest the first of the events, abbreviated
+     */
+    record Scope(String reason, long count, boolean isWholeIncident, boolean isSample, List<EventSummary> oldest) {
+
+        /** The count with its noun, such as "12 events" or "At least 87 events". */
+        public String quantity() {
+            return atLeast() + TextFormatter.quantity(count, "event");
+        }
+
+        String atLeast() {
+            return isSample ? "At least " : "";
+        }
+
+        public boolean isOneEvent() {
+            return count == 1 && !isSample;
+        }
+    }
+
+    /**
+     * The steps that lead to the repair of the events in a scope.
+     *
+     * @param newest the newest of those events that were examined
      * @param value the value at fault in the newest event, such as "time was 2026-12-24 18:36"; null if there is none
      * @param messageForProducer null unless the producer must correct the events
      * @param conflictWarning null unless a correction with the same id may be an identity conflict for another consumer
@@ -61,7 +86,9 @@ record Diagnosis(
      * @param isSample whether the contract is the built-in one, which has no file
      */
     record Steps(
+            Scope scope,
             Rejection newest,
+            FixedBy fixedBy,
             Analysis analysis,
             @Nullable String value,
             @Nullable String messageForProducer,
@@ -69,9 +96,14 @@ record Diagnosis(
             boolean isProvider,
             boolean isSample) {
 
-        /** The reason of the newest event's last replay; null if there was none, or if it is the incident's reason. */
-        public @Nullable String newReason() {
-            return newest.reason().equals(newest.lastTryReason()) ? null : newest.lastTryReason();
+        /** Whether the steps are about another reason than the stored one, or about only some of the events. */
+        public boolean differsFromIncident() {
+            return !scope.isWholeIncident || !scope.reason.equals(newest.reason());
+        }
+
+        /** Whether a corrected event can resolve the rejection, for which both need the same source and id. */
+        public boolean isIdentifiable() {
+            return newest.event().source() != null && newest.event().id() != null;
         }
     }
 
@@ -98,10 +130,10 @@ record Diagnosis(
             @Nullable Fix fix) {
 
         /** The analysis of an event whose data no contract has read. */
-        static Analysis withoutVerdict(Violation why, Group group, @Nullable Fix fix) {
+        static Analysis withoutVerdict(Violation why, FixedBy fixedBy, @Nullable Fix fix) {
             return new Analysis(
                     why,
-                    group.fixedBy().isProducer(),
+                    fixedBy.isProducer(),
                     /* isUntriedVersion= */ false,
                     /* byCondition= */ false,
                     null,

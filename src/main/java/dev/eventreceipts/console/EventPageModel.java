@@ -99,6 +99,20 @@ record EventPageModel(
                 .orElse("an unknown source");
     }
 
+    /**
+     * The stored reason of the open rejection at this link, if it no longer applies; otherwise null. The timeline shows
+     * it instead of the stored detail, whose advice has already been followed.
+     */
+    public @Nullable String formerReasonAt(String link) {
+        return rejectedContents.stream()
+                .flatMap(content -> content.rejections.stream())
+                .filter(open -> link.endsWith("/rejections/" + open.rejection.id()))
+                .filter(open -> open.isCauseGone || !open.why.code().equals(open.rejection.reason()))
+                .map(open -> open.rejection.reason())
+                .findFirst()
+                .orElse(null);
+    }
+
     public List<EventRow> outcomesByConsumer() {
         return outcomes.stream().sorted(EventRow.BY_CONSUMER).toList();
     }
@@ -271,7 +285,7 @@ record EventPageModel(
     /**
      * One of the event's open rejections.
      *
-     * @param why the identity conflict in which a replay would end, or else the rejection's own reason
+     * @param why what is wrong with the input now; the stored violation if that cause is gone
      * @param isLaterDelivery whether the input came when the event was already recorded
      * @param value the value at fault, such as "time was 2026-12-24 18:36"; null if there is none
      * @param isProvidersConflict whether a provider has used the id of a recorded event for other content
@@ -279,6 +293,7 @@ record EventPageModel(
     record OpenRejection(
             Rejection rejection,
             Violation why,
+            boolean isCauseGone,
             boolean isLaterDelivery,
             @Nullable String value,
             boolean isProvidersConflict,

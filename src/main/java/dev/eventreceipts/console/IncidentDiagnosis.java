@@ -2,21 +2,30 @@ package dev.eventreceipts.console;
 
 import dev.eventreceipts.console.Diagnosis.Analysis;
 import dev.eventreceipts.console.Diagnosis.Fix;
+import dev.eventreceipts.console.Diagnosis.Scope;
 import dev.eventreceipts.console.Diagnosis.Steps;
+import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionCause;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.operations.incident.FixedBy;
+import dev.eventreceipts.operations.incident.Forecast;
+import dev.eventreceipts.operations.incident.Forecast.Prediction;
+import dev.eventreceipts.operations.incident.ForecastService;
 import dev.eventreceipts.operations.incident.RejectionGroupService;
 import dev.eventreceipts.operations.incident.RejectionGroupService.Group;
 import dev.eventreceipts.support.host.Host;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -24,7 +33,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** Finds out why the events of an incident were rejected, and where to repair that. */
+/** Finds out why the events of an incident are rejected now, and where to repair that. */
 @Component
 class IncidentDiagnosis {
 
@@ -39,6 +48,7 @@ class IncidentDiagnosis {
 
     private final ReceiptRepository receipts;
     private final RejectionGroupService rejectionGroups;
+    private final ForecastService forecasts;
     private final IncidentEventSampler sampler;
     private final RejectionDiagnosis diagnosis;
     private final PayloadComparison comparison;
@@ -48,6 +58,7 @@ class IncidentDiagnosis {
     IncidentDiagnosis(
             ReceiptRepository receipts,
             RejectionGroupService rejectionGroups,
+            ForecastService forecasts,
             IncidentEventSampler sampler,
             RejectionDiagnosis diagnosis,
             PayloadComparison comparison,
@@ -55,6 +66,7 @@ class IncidentDiagnosis {
             Host host) {
         this.receipts = receipts;
         this.rejectionGroups = rejectionGroups;
+        this.forecasts = forecasts;
         this.sampler = sampler;
         this.diagnosis = diagnosis;
         this.comparison = comparison;
@@ -69,33 +81,61 @@ class IncidentDiagnosis {
     Diagnosis describe(Group group, long count, List<RejectionCause> causes) {
         IncidentCause cause = IncidentCause.of(group);
         ConsumerContract contract = contractOf(cause);
-        List<Rejection> newest = sampler.newest(cause);
-        if (newest.stream().anyMatch(diagnosis::isFixed)) {
-            return new Diagnosis(group, contract, diagnosis.forecast(sampler.oldest(cause)), null);
+        Forecast forecast = forecasts.forecast(
+                causes.isEmpty() ? List.of(cause.toRejectionCause()) : causes,
+                count,
+                sampler.findNewest(cause).orElse(null));
+        Steps steps = findExample(group, forecast)
+                .flatMap(example -> sampler.load(example.rejectionId())
+                        .map(newest ->
+                                findSteps(group, causes, forecast, scopeOf(example, group, count, forecast), newest)))
+                .orElse(null);
+        return new Diagnosis(group, contract, forecast, steps);
+    }
+
+    /** Chooses the event to explain: the newest one with the most frequent reason, if possible of the group's type. */
+    private static Optional<Prediction> findExample(Group group, Forecast forecast) {
+        Map<String, Long> frequencies = forecast.reasons();
+        return forecast.unfixed().stream()
+                .max(Comparator.comparing(
+                                (Prediction each) -> Objects.equals(each.event().type(), group.type()))
+                        .thenComparing(each -> frequencies.getOrDefault(each.reason(), 0L))
+                        .thenComparing(Prediction::firstSeenAt));
+    }
+
+    private Scope scopeOf(Prediction example, Group group, long count, Forecast forecast) {
+        String reason = Objects.requireNonNullElse(example.reason(), group.reason());
+        List<EventSummary> events = forecast.unfixed().stream()
+                .filter(each -> Objects.equals(each.reason(), example.reason()))
+                .map(Prediction::event)
+                .toList();
+        boolean isWholeIncident = events.size() == forecast.size();
+        if (forecast.isSample() && isWholeIncident && reason.equals(group.reason())) {
+            // Nothing has changed, so the stored reason also speaks for the events outside the sample.
+            return new Scope(reason, count, true, /* isSample= */ false, sampler.findOldest(IncidentCause.of(group)));
         }
-        Steps steps = newest.isEmpty() ? null : findSteps(group, count, causes, contract, newest.get(0));
-        return new Diagnosis(group, contract, null, steps);
+        List<EventSummary> oldest =
+                events.stream().limit(IncidentEventSampler.MAX_IDS).toList();
+        return new Scope(reason, events.size(), isWholeIncident, forecast.isSample(), oldest);
     }
 
     private Steps findSteps(
-            Group group,
-            long count,
-            List<RejectionCause> causes,
-            @Nullable ConsumerContract contract,
-            Rejection newest) {
-        Analysis analysis = analyze(group, contract, newest);
+            Group group, List<RejectionCause> causes, Forecast forecast, Scope scope, Rejection newest) {
+        Violation present = diagnosis.findViolation(newest).orElse(newest.firstViolation());
+        FixedBy fixedBy = rejectionGroups.fixedBy(present.code(), group.producer());
+        Analysis analysis = analyze(group, forecast, newest, present, fixedBy);
         String value = diagnosis.value(newest, analysis.why());
         String warning = analysis.isConflict() ? null : warnOfConflict(group, causes, newest);
         String message = null;
         if (analysis.byProducer()) {
-            // If only a replay has made this event a conflict, the incident's other events must keep their ids.
-            boolean isException = analysis.isConflict() && !group.reasonType().isConflict();
-            message = count == 1 || isException
+            message = scope.isOneEvent()
                     ? writeAboutOne(newest, analysis.why(), value, warning)
-                    : writeAboutMany(group, count, newest, analysis.why(), value, warning);
+                    : writeAboutMany(scope, newest, analysis.why(), value, warning);
         }
         return new Steps(
+                scope,
                 newest,
+                fixedBy,
                 analysis,
                 value,
                 message,
@@ -133,11 +173,12 @@ class IncidentDiagnosis {
 
     /** Writes the message that asks a producer to correct one rejected event. */
     private String writeAboutOne(Rejection rejection, Violation why, @Nullable String value, @Nullable String warning) {
-        String id = Objects.toString(rejection.event().abbreviated().id(), "");
-        return "Your event %s was rejected: %s".formatted(id, why.detail())
+        EventSummary event = rejection.event().abbreviated();
+        String name = event.id() == null ? "of " + Finding.format(rejection.firstSeenAt()) : event.id();
+        return "Your event %s was rejected: %s".formatted(name, why.detail())
                 + (value == null ? "" : " Its " + value + ".")
                 + "\nPlease correct it, and send it again"
-                + (why.reason().isConflict() ? "." : " with the same id.")
+                + adviseOnIds(why, List.of(event), "id")
                 + (sampler.isBatch(rejection)
                         ? " The other events of its batch were rejected with it, so send them again too."
                         : "")
@@ -145,23 +186,33 @@ class IncidentDiagnosis {
     }
 
     private String writeAboutMany(
-            Group group,
-            long count,
-            Rejection newest,
-            Violation why,
-            @Nullable String value,
-            @Nullable String warning) {
-        List<String> ids = sampler.findIds(IncidentCause.of(group));
-        String label = count <= IncidentEventSampler.MAX_IDS ? "Their ids" : "The first " + ids.size() + " ids";
-        return "%s of your events were rejected: %s".formatted(TextFormatter.number(count), why.detail())
+            Scope scope, Rejection newest, Violation why, @Nullable String value, @Nullable String warning) {
+        List<String> ids = scope.oldest().stream()
+                .flatMap(event -> Stream.ofNullable(event.id()))
+                .distinct()
+                .toList();
+        String label = scope.count() <= IncidentEventSampler.MAX_IDS ? "Their ids" : "The first " + ids.size() + " ids";
+        return "%s%s of your events were rejected: %s"
+                        .formatted(scope.atLeast(), TextFormatter.number(scope.count()), why.detail())
                 + (value == null ? "" : " In the newest, " + value + ".")
                 + "\nPlease correct them, and send them again"
-                + (why.reason().isConflict() ? "." : " with the same ids.")
+                + adviseOnIds(why, scope.oldest(), "ids")
                 + (sampler.isBatch(newest)
                         ? " The other events of their batches were rejected with them, so send those again too."
                         : "")
                 + (warning == null ? "" : "\n" + warning)
-                + (ids.isEmpty() ? "" : "\n\n" + label + ": " + String.join(", ", ids));
+                + (ids.isEmpty()
+                        ? ""
+                        : "\n\n" + (scope.isSample() ? "Some of their ids" : label) + ": " + String.join(", ", ids));
+    }
+
+    /** Ends the request to send events again. An event cannot keep an id that it lacks, or that another event has. */
+    private static String adviseOnIds(Violation why, List<EventSummary> events, String noun) {
+        long withId = events.stream().filter(event -> event.id() != null).count();
+        if (withId == 0 || why.reason().isConflict()) {
+            return ".";
+        }
+        return " with the same " + noun + (withId < events.size() ? ", where they have one." : ".");
     }
 
     /**
@@ -178,34 +229,35 @@ class IncidentDiagnosis {
                 .orElse(null);
     }
 
-    private Analysis analyze(Group group, @Nullable ConsumerContract contract, Rejection newest) {
-        Optional<ValidEvent> event = sampler.readEvent(IncidentCause.of(group), newest);
+    /** @param present why the event is rejected now */
+    private Analysis analyze(Group group, Forecast forecast, Rejection newest, Violation present, FixedBy fixedBy) {
+        Optional<ValidEvent> event = sampler.readEvent(newest);
         if (event.isEmpty()) {
-            return Analysis.withoutVerdict(newest.firstViolation(), group, null);
+            return Analysis.withoutVerdict(present, fixedBy, null);
         }
         String consumer = newest.consumer();
-        Optional<Violation> conflict = diagnosis.findConflict(newest);
-        if (consumer != null && conflict.isPresent()) {
+        if (consumer != null && present.reason().isConflict()) {
             return Analysis.ofConflict(
-                    conflict.get(),
+                    present,
                     !rejectionGroups.isProvider(group.producer()),
                     comparison.compareWithRecorded(event.get(), group.producer(), List.of(consumer)));
         }
+        ConsumerContract contract = contractOf(IncidentCause.of(group));
         if (contract == null) {
-            return Analysis.withoutVerdict(newest.firstViolation(), group, new Fix(null, !host.isStandalone(), null));
+            return Analysis.withoutVerdict(present, fixedBy, new Fix(null, !host.isStandalone(), null));
         }
         Violation incompatibility = contract.incompatibilityWith(event.get());
         if (incompatibility != null) { // Its message already says how to fix the problem.
-            return Analysis.withoutVerdict(incompatibility, group, null);
+            return Analysis.withoutVerdict(incompatibility, fixedBy, null);
         }
-        return analyzeVerdict(group, contract, newest, event.get());
+        return analyzeVerdict(group, forecast, contract, present, event.get());
     }
 
     /** Finds out why the active contract rejects the event, and who can change that. */
-    private Analysis analyzeVerdict(Group group, ConsumerContract contract, Rejection newest, ValidEvent event) {
-        List<Violation> violations = contract.verdict(event) instanceof Verdict.Rejected rejected
-                ? rejected.violations()
-                : List.of(newest.firstViolation());
+    private Analysis analyzeVerdict(
+            Group group, Forecast forecast, ConsumerContract contract, Violation present, ValidEvent event) {
+        List<Violation> violations =
+                contract.verdict(event) instanceof Verdict.Rejected rejected ? rejected.violations() : List.of(present);
         Violation why = violations.get(0);
         boolean byCondition = contract.isCausedByCondition(why, event);
         boolean byProducer = List.of(Reason.MISSING_DATA_FIELD, Reason.INVALID_DATA_FIELD, Reason.MISSING_KEY)
@@ -220,7 +272,7 @@ class IncidentDiagnosis {
         return new Analysis(
                 why,
                 byProducer,
-                !comparison.hasAcceptedVersionOf(contract, event),
+                !forecast.hasFixed() && !comparison.hasAcceptedVersionOf(contract, event),
                 byCondition,
                 compared,
                 List.of(),

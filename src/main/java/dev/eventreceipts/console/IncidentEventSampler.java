@@ -1,6 +1,7 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
+import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.rejection.Rejection;
@@ -10,17 +11,12 @@ import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.query.Search;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.UUID;
 import org.springframework.stereotype.Component;
 
-/** Reads the open rejections of an incident, or a sample of them if there are many. */
+/** Reads those open rejections of an incident that its page names. */
 @Component
 class IncidentEventSampler {
-
-    /** The most rejections that are validated again to predict the result of a replay. */
-    static final int MAX_PREVIEW = 1000;
-
-    private static final Paging NEWEST = Paging.first(10);
 
     /** The most event ids in the note that an operator can send to the producer of rejected events. */
     static final int MAX_IDS = 200;
@@ -33,14 +29,16 @@ class IncidentEventSampler {
         this.reader = reader;
     }
 
-    List<Rejection> newest(IncidentCause cause) {
-        return searchOpen(cause.filter()).withPayloads("input").read(NEWEST).items();
+    /** Finds the id of the newest open rejection of the cause's event type. */
+    Optional<UUID> findNewest(IncidentCause cause) {
+        return searchOpen(cause.filter()).read(Paging.first(1)).items().stream()
+                .map(Rejection::id)
+                .findFirst();
     }
 
-    /** Returns the oldest open rejections, which a replay would process first. */
-    Stream<Rejection> oldest(IncidentCause cause) {
-        return searchOpen(cause.wholeIncident()).withPayloads("input").oldestFirst().stream()
-                .limit(MAX_PREVIEW);
+    /** Loads a rejection with its input; empty if an erasure has just removed it. */
+    Optional<Rejection> load(UUID id) {
+        return rejections.findById(id);
     }
 
     private Search<Rejection> searchOpen(RejectionFilter filter) {
@@ -51,21 +49,19 @@ class IncidentEventSampler {
         return reader.splitBatch(rejection.delivery()).size() > 1;
     }
 
-    /** The ids of the incident's oldest rejected events. Events without an id are left out. */
-    List<String> findIds(IncidentCause cause) {
+    /** The incident's oldest rejected events, abbreviated. */
+    List<EventSummary> findOldest(IncidentCause cause) {
         return searchOpen(cause.wholeIncident()).oldestFirst().stream()
                 .limit(MAX_IDS)
-                .flatMap(rejection ->
-                        Stream.ofNullable(rejection.event().abbreviated().id()))
-                .distinct()
+                .map(rejection -> rejection.event().abbreviated())
                 .toList();
     }
 
-    /** Reads the event of the cause's type from a rejection; empty if the stored input is not a valid event. */
-    Optional<ValidEvent> readEvent(IncidentCause cause, Rejection rejection) {
+    /** Reads the event that was rejected; empty if the stored input is not a valid event. */
+    Optional<ValidEvent> readEvent(Rejection rejection) {
         return reader.read(rejection.delivery()).events().stream()
                 .map(ReadResult.Item::event)
-                .filter(event -> event.type().equals(cause.type()))
+                .filter(event -> rejection.hasType(event.type()))
                 .findFirst();
     }
 }

@@ -71,6 +71,11 @@ record IncidentPageModel(
         return diagnosis != null && diagnosis.isFixed();
     }
 
+    /** If a replay would accept only some events, a dismissal is meant for the others, but would lose those too. */
+    public boolean needsReplayBeforeDismissal() {
+        return diagnosis != null && diagnosis.isFixed() && diagnosis.steps() != null;
+    }
+
     public boolean hasClosedAllRejections() {
         return !isOpen() && (incident == null || incident.isAboutRejections());
     }

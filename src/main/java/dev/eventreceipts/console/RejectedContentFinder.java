@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -80,23 +81,21 @@ class RejectedContentFinder {
     }
 
     private OpenRejection describe(Rejection rejection, History history) {
-        Violation why = history.receipts().isEmpty()
-                ? rejection.firstViolation()
-                : diagnosis.findConflict(rejection).orElse(rejection.firstViolation());
+        Optional<Violation> present = diagnosis.findViolation(rejection);
+        Violation why = present.orElse(rejection.firstViolation());
         return new OpenRejection(
                 rejection,
                 why,
+                present.isEmpty(),
                 history.isLaterDelivery(rejection),
-                diagnosis.value(rejection, why),
+                present.isEmpty() ? null : diagnosis.value(rejection, why),
                 why.reason().isConflict() && rejectionGroups.isProvider(rejection.producer()),
-                mayReplay(rejection, why));
+                present.isEmpty() || mayReplay(rejection, why));
     }
 
     /** A replay cannot help if the input was too large to store, or if it is wrong and would be rejected again. */
     private boolean mayReplay(Rejection rejection, Violation why) {
-        if (why.reason().isTooLarge()) {
-            return false;
-        }
-        return !rejectionGroups.fixedBy(why.code(), rejection.producer()).isProducer() || diagnosis.isFixed(rejection);
+        return !why.reason().isTooLarge()
+                && !rejectionGroups.fixedBy(why.code(), rejection.producer()).isProducer();
     }
 }

@@ -9,20 +9,13 @@ import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.inbound.delivery.DeliveryService;
 import dev.eventreceipts.inbound.delivery.ValidationService;
-import dev.eventreceipts.operations.replay.DryRunService;
-import dev.eventreceipts.support.query.Sized;
-import java.util.ArrayList;
+import dev.eventreceipts.operations.incident.ForecastService;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import org.springframework.util.StringUtils;
@@ -36,65 +29,22 @@ class RejectionDiagnosis {
     private final ValidationService validation;
     private final ContractRegistry contracts;
     private final RejectionRepository rejections;
-    private final DryRunService dryRuns;
+    private final ForecastService forecasts;
 
     RejectionDiagnosis(
             ValidationService validation,
             ContractRegistry contracts,
             RejectionRepository rejections,
-            DryRunService dryRuns) {
+            ForecastService forecasts) {
         this.validation = validation;
         this.contracts = contracts;
         this.rejections = rejections;
-        this.dryRuns = dryRuns;
+        this.forecasts = forecasts;
     }
 
-    /**
-     * The predicted result of replaying rejected inputs.
-     *
-     * @param accepted how many inputs every consumer would accept
-     * @param filtered how many other inputs every consumer would skip because of its {@code when} condition
-     * @param reasons how many of the remaining inputs would be rejected again, by reason
-     */
-    record Forecast(long accepted, long filtered, Map<String, Long> reasons) {
-
-        public long rejected() {
-            return reasons.values().stream().mapToLong(Long::longValue).sum();
-        }
-    }
-
-    /** Whether the cause is gone, so that a replay would close the rejection. */
-    boolean isFixed(Rejection rejection) {
-        return dryRuns.tryReplay(List.of(withInput(rejection))).get(0).isFixed();
-    }
-
-    /**
-     * Predicts the result of replaying the rejections, and writes nothing.
-     *
-     * @param rejected the rejections, which must have been loaded with their inputs
-     */
-    Forecast forecast(Stream<Rejection> rejected) {
-        AtomicLong accepted = new AtomicLong();
-        AtomicLong filtered = new AtomicLong();
-        Map<String, Long> reasons = new TreeMap<>();
-        Iterator<Rejection> rest = rejected.iterator();
-        while (rest.hasNext()) {
-            List<Rejection> batch = new ArrayList<>();
-            while (rest.hasNext() && batch.size() < DryRunService.INPUTS_AT_ONCE && !Sized.reachPayloadLimit(batch)) {
-                batch.add(rest.next());
-            }
-            dryRuns.tryReplay(batch, run -> {
-                DeliveryService.Result result = run.result();
-                if (result.isFiltered()) {
-                    filtered.incrementAndGet();
-                } else if (result.isAccepted()) {
-                    accepted.incrementAndGet();
-                } else {
-                    reasons.merge(result.summary(), 1L, Long::sum);
-                }
-            });
-        }
-        return new Forecast(accepted.get(), filtered.get(), reasons);
+    /** Finds why the rejection would stay open after a replay; empty if its cause is gone. */
+    Optional<Violation> findViolation(Rejection rejection) {
+        return forecasts.findViolation(withInput(rejection));
     }
 
     /**
@@ -135,22 +85,6 @@ class RejectionDiagnosis {
             value = attribute.isString() ? attribute.stringValue() : attribute.toString();
         }
         return name.isEmpty() || value.isEmpty() ? null : name + " was " + StringUtils.truncate(value);
-    }
-
-    /**
-     * Finds the identity conflict that a replay of the rejection would end in. An event that was rejected for another
-     * reason becomes a conflict if its consumer has recorded other content under the same id in the meantime.
-     */
-    Optional<Violation> findConflict(Rejection rejection) {
-        if (rejection.reasonType().isConflict()) {
-            return Optional.of(rejection.firstViolation());
-        }
-        return dryRuns.tryReplay(List.of(withInput(rejection))).get(0).result().results().stream()
-                .flatMap(result -> result.rejections().stream())
-                .filter(details -> Objects.equals(details.consumer(), rejection.consumer()))
-                .map(details -> details.violations().get(0))
-                .filter(violation -> violation.reason().isConflict())
-                .findFirst();
     }
 
     /** The event that was rejected; null if the input is not one valid event. */

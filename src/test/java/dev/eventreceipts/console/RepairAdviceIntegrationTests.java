@@ -249,7 +249,7 @@ class RepairAdviceIntegrationTests {
         HtmlPage page = openIncidentOfVersion3("late");
 
         assertThat(page.asNormalizedText())
-                .contains("The last replay was rejected for another reason. identity-conflict")
+                .contains("1 event of this incident is now rejected for the following reason. identity-conflict")
                 .doesNotContain("Change the consumer", "There is a new version", "with the same id");
         assertThat(texts(page, ".changed th")).contains("/driverId");
         assertThat(texts(page, "#contact pre").get(0))

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
 import org.springframework.data.jpa.domain.Specification;
@@ -35,6 +36,9 @@ public class RejectionQueries {
 
     /** How many rejections one statement scans if no index supports the filter. Reading them from disk took 0.35 s. */
     private static final int SLICE = 50_000;
+
+    /** The most rows that a statement reads to draw a sample. */
+    private static final int MAX_CANDIDATES = 10_000;
 
     private final JdbcClient jdbc;
     private final EntityManager entities;
@@ -124,6 +128,36 @@ public class RejectionQueries {
             found.put(row.getObject(1, UUID.class), row.getTimestamp(2).toInstant());
         });
         return found;
+    }
+
+    /**
+     * Draws a sample of the open rejections with these causes. It takes the lowest ids. Those are hashes, so each
+     * beginning of the list is a random sample too, whatever the order in which the events arrived.
+     *
+     * @param count about how many such rejections there are. If they are too many to sort, they are picked from the
+     *     lowest ids of all open rejections, which may yield fewer than {@code limit}
+     */
+    public List<UUID> sampleOpen(List<RejectionCause> causes, long count, int limit) {
+        // The hashes are literals, because a generic plan cannot know whether a cause is rare.
+        String hashes = causes.stream().map(cause -> "" + cause.hash()).collect(Collectors.joining(","));
+        String ofAll = """
+                select id from (
+                    select id, cause from event_receipts_rejection where resolution = 'open'
+                    order by resolution, id limit %s) lowest
+                where cause in (%s) order by id limit %s""".formatted(MAX_CANDIDATES, hashes, limit);
+        String ofCauses = """
+                select id from (
+                    select id from event_receipts_rejection where resolution = 'open' and cause in (%s)
+                    order by resolution, cause, first_seen_at limit %s) candidates
+                order by id limit %s""".formatted(hashes, MAX_CANDIDATES, limit);
+        List<UUID> ids = count > MAX_CANDIDATES ? findIds(ofAll) : List.of();
+        return ids.isEmpty() ? findIds(ofCauses) : ids;
+    }
+
+    private List<UUID> findIds(String select) {
+        return jdbc.sql(select)
+                .query((row, number) -> row.getObject(1, UUID.class))
+                .list();
     }
 
     public List<String> findOpenTypes(Limit limit) {

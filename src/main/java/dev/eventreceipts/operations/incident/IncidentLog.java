@@ -98,6 +98,7 @@ class IncidentLog {
             String example = rejectionGroups.findCauses(incident).stream()
                     .findFirst()
                     .filter(cause -> incident.kind() == IncidentKind.EVENTS_REJECTED)
+                    .filter(cause -> !rejectionGroups.hasNewReason(incident))
                     .flatMap(rejectionQueries::findFirstOpen)
                     .flatMap(rejections::findById)
                     .map(first -> " " + describe(first))

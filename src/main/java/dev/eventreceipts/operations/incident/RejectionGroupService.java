@@ -56,6 +56,7 @@ public class RejectionGroupService implements IncidentDetector {
     private final RejectionQueries rejectionQueries;
     private final ProducerRegistry producers;
     private final ContractRegistry contracts;
+    private final PresentReasonCache presentReasons;
     private final DatabaseClock clock;
 
     /**
@@ -70,10 +71,12 @@ public class RejectionGroupService implements IncidentDetector {
             RejectionQueries rejectionQueries,
             ProducerRegistry producers,
             ContractRegistry contracts,
+            PresentReasonCache presentReasons,
             DatabaseClock clock) {
         this.rejectionQueries = rejectionQueries;
         this.producers = producers;
         this.contracts = contracts;
+        this.presentReasons = presentReasons;
         this.clock = clock;
     }
 
@@ -84,6 +87,9 @@ public class RejectionGroupService implements IncidentDetector {
      * @param fixedBy who can fix it: a {@code contract}, the {@code configuration} or the {@code producer}
      * @param consumer the consumer that rejects the events; absent if they are invalid, or if no consumer subscribes to
      *     their type
+     * @param reason why the events were rejected when they arrived; filters match this reason
+     * @param presentReason why most of the events would be rejected now; absent unless all of them have another reason
+     *     by now. {@code title} and {@code fixedBy} then describe this reason
      * @param schemaVersion the schema version that the events name; absent if they name none
      * @param producer absent if no producers are configured
      * @param count the number of rejected inputs, not counting duplicates
@@ -94,6 +100,7 @@ public class RejectionGroupService implements IncidentDetector {
             @Schema(implementation = String.class) FixedBy fixedBy,
             @Nullable String consumer,
             String reason,
+            @Nullable String presentReason,
             @Nullable String type,
             @Nullable String schemaVersion,
             @Nullable String producer,
@@ -125,6 +132,7 @@ public class RejectionGroupService implements IncidentDetector {
         Map<String, List<RejectionCause>> byIncident = counts.keySet().stream()
                 .collect(Collectors.groupingBy(
                         RejectionGroupService::incidentOf, LinkedHashMap::new, Collectors.toList()));
+        presentReasons.update(byIncident, counts);
         latest = new Counts(counts, byIncident);
         return byIncident.values().stream()
                 .filter(causes -> !causes.stream().allMatch(this::mayBeResolvedByCopy))
@@ -168,6 +176,8 @@ public class RejectionGroupService implements IncidentDetector {
                 cause.producer(),
                 plain(cause.schemaVersion(), cause.producer()),
                 plain(cause.type(), cause.producer()));
+        List<String> reasons = presentReasons.find(incidentOf(cause));
+        String schemas = nameSchemas(reasons.isEmpty() ? cause : withReason(cause, reasons.get(0), cause.type()));
         boolean isTooLarge = cause.reason().equals(Reason.EVENT_TOO_LARGE.code());
         String types =
                 causes.size() == 1 ? "type " + Objects.toString(plain.type(), "(none)") : causes.size() + " types";
@@ -175,10 +185,10 @@ public class RejectionGroupService implements IncidentDetector {
                 isTooLarge ? IncidentKind.EVENTS_MISSING : IncidentKind.EVENTS_REJECTED,
                 Objects.toString(cause.consumer(), Objects.toString(cause.producer(), "")),
                 incidentOf(cause),
-                title(plain),
+                title(plain, reasons),
                 isTooLarge
                         ? "Raise event-receipts.max-event-size, and let the provider send the webhooks again."
-                        : "Rejected events of %s so far: %s.%s".formatted(types, count, nameSchemas(cause)),
+                        : "Rejected events of %s so far: %s.%s".formatted(types, count, schemas),
                 count,
                 clock.instant());
     }
@@ -238,6 +248,11 @@ public class RejectionGroupService implements IncidentDetector {
         return latest.byIncident.getOrDefault(incident.cause(), List.of());
     }
 
+    /** Whether an incident's events are rejected for other reasons by now than their stored one. */
+    boolean hasNewReason(Incident incident) {
+        return !presentReasons.find(incident.cause()).isEmpty();
+    }
+
     List<Group> findOf(Incident incident) {
         return read(findCauses(incident), OffsetPaging.first(MAX_GROUPS_PER_INCIDENT))
                 .items();
@@ -279,13 +294,16 @@ public class RejectionGroupService implements IncidentDetector {
 
     /** The rejections with this cause and one of these resolutions; empty if there are none. */
     public Optional<Group> find(RejectionCause cause, Resolution... resolutions) {
+        List<String> reasons = presentReasons.find(incidentOf(cause));
+        String presentReason = reasons.isEmpty() ? null : reasons.get(0);
         return rejectionQueries
                 .countCause(cause, List.of(resolutions))
                 .map(found -> new Group(
-                        title(cause),
-                        fixedBy(cause.reason(), cause.producer()),
+                        title(cause, reasons),
+                        fixedBy(Objects.requireNonNullElse(presentReason, cause.reason()), cause.producer()),
                         cause.consumer(),
                         cause.reason(),
+                        presentReason,
                         cause.type(),
                         cause.schemaVersion(),
                         cause.producer(),
@@ -294,8 +312,21 @@ public class RejectionGroupService implements IncidentDetector {
                         found.lastSeenAt()));
     }
 
-    /** The cause in a few words. */
-    private String title(RejectionCause cause) {
+    private static RejectionCause withReason(RejectionCause cause, String reason, @Nullable String type) {
+        return new RejectionCause(reason, cause.consumer(), cause.producer(), cause.schemaVersion(), type);
+    }
+
+    /**
+     * The cause in a few words.
+     *
+     * @param newReasons those that have replaced the cause's reason, the most frequent first
+     */
+    private String title(RejectionCause cause, List<String> newReasons) {
+        if (!newReasons.isEmpty()) {
+            String type = cause.sharesIncidentWithOtherTypes() ? null : cause.type();
+            return describeReason(withReason(cause, newReasons.get(0), type))
+                    + (newReasons.size() > 1 ? ", among other reasons" : "");
+        }
         String fromProducer = cause.producer() == null ? "" : " from " + cause.producer();
         if (cause.consumer() == null
                 && cause.type() != null
@@ -324,7 +355,11 @@ public class RejectionGroupService implements IncidentDetector {
                 cause.schemaVersion() == null
                         ? consumer + " does not accept " + events + " without a schema version"
                         : consumer + " does not accept schema version " + cause.schemaVersion() + fromProducer;
-            case TYPE_NOT_IN_CONTRACT -> "No consumer subscribes to " + events;
+            case TYPE_NOT_IN_CONTRACT ->
+                consumer == null
+                        ? "No consumer subscribes to " + events
+                        : consumer + " no longer subscribes to " + Objects.toString(type, "the rejected events")
+                                + fromProducer;
             case DATASCHEMA_MISMATCH -> consumer + " does not accept the dataschema of " + events;
             case MISSING_DATA_FIELD -> consumer + " cannot find the field " + name + " in " + events;
             case MISSING_KEY -> consumer + " cannot find the ordering key " + name + " in " + events;

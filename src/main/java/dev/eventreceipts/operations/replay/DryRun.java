@@ -4,6 +4,7 @@ import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.ledger.LedgerQueries.Recording;
 import dev.eventreceipts.core.ledger.RecordingResult;
@@ -16,6 +17,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -120,6 +122,26 @@ public final class DryRun {
             responses.add(new RecordingResult(result.event(), result.receipts(), rejections));
         }
         return new Result(responses, ((ReadResult.Valid) input.read()).batch());
+    }
+
+    /**
+     * Finds why the rejection would stay open. The violations of other consumers do not count, because those get
+     * rejections of their own.
+     */
+    public Optional<Violation> findOwnViolation() {
+        if (input.read() instanceof ReadResult.Invalid invalid) {
+            return isResolvable()
+                    ? Optional.empty()
+                    : Optional.of(invalid.violations().get(0));
+        }
+        return rejections()
+                .filter(this::isOwn)
+                .findFirst()
+                .map(own -> own.violations().get(0));
+    }
+
+    public Rejection rejection() {
+        return rejection;
     }
 
     /** Whether a replay would be rejected as an identity conflict: a known source and id with different content. */

@@ -2,17 +2,23 @@ package dev.eventreceipts.operations.replay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.eventreceipts.core.rejection.RejectionCause;
+import dev.eventreceipts.core.rejection.RejectionQueries;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.fixtures.OnH2;
 import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.Together;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Replays of single rejections. */
@@ -28,6 +34,9 @@ class RejectionReplayIntegrationTests {
     class OnPostgresTests extends RejectionReplays {}
 
     abstract static class RejectionReplays extends AbstractReplayIntegrationTests {
+
+        @ReceiverBean
+        RejectionQueries rejectionQueries;
 
         @Test
         void acceptedReplayResolvesTheRejection() {
@@ -65,6 +74,24 @@ class RejectionReplayIntegrationTests {
             assertThat(after.at("/lastTryReason").stringValue()).isEqualTo("schema-version-not-accepted");
             assertThat(after.at("/count").intValue()).as("deliveries").isOne();
             assertThat(openRejections()).hasSize(1);
+        }
+
+        /** The count only chooses between the two statements. */
+        @ParameterizedTest
+        @ValueSource(longs = {5, 1_000_000})
+        void sampleHasTheLowestIdsOfItsCauses(long count) {
+            String type = "new." + UUID.randomUUID();
+            List<String> rejections = IntStream.range(0, 5)
+                    .mapToObj(number -> deliver("id-" + number, type, ReceiverClient.data(1, "paid"))
+                            .at("/rejection"))
+                    .sorted()
+                    .toList();
+            reject(3);
+            var cause = new RejectionCause("type-not-in-contract", null, null, "1", type);
+
+            assertThat(rejectionQueries.sampleOpen(List.of(cause), count, 3))
+                    .map(id -> "/rejections/" + id)
+                    .isEqualTo(rejections.subList(0, 3));
         }
 
         @Test

@@ -111,7 +111,7 @@ class ConditionChangeIntegrationTests {
         try (Deployment copied = new Deployment(database, Copied.class)) {
             copied.bean(DeploymentReplay.class).run();
 
-            awaitIncident(copied, "ship does not accept schema version");
+            awaitIncident(copied, "ship cannot find the field data/object/payment_status");
             assertThat(readIncident(copied, reason, BASIL, ".steps")).contains("needs a value at " + OLD_PLACE);
             assertThat(copied.operator().get("/receipts").items()).isEmpty();
         }
