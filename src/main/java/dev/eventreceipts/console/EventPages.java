@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
@@ -33,6 +34,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.context.request.WebRequest;
 import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
+import org.springframework.web.util.UriComponentsBuilder;
 import org.springframework.web.util.UriUtils;
 
 /** The list of events, with its search and its filters. */
@@ -74,13 +76,14 @@ class EventPages {
     @GetMapping("/console/events")
     String events(
             ReceiptFilter entered,
-            ConsoleFilter details,
+            ConsoleFilter enteredDetails,
             @RequestParam(required = false) @Nullable String period,
             Paging paging,
             @RequestParam(required = false) @Nullable Integer shown,
             WebRequest request,
             Model model) {
-        ReceiptFilter filter = eventSearch.strip(entered, details);
+        ReceiptFilter filter = eventSearch.strip(entered, enteredDetails.overriddenBy(entered));
+        ConsoleFilter details = enteredDetails.overriddenBy(filter);
         ReceiptFilter inPeriod = eventSearch.resolveProducer(
                 period == null ? filter : filter.between(findStart(period, filter.from()), filter.to()));
         var listing = new Listing<>(COLUMNS, page -> eventSearch.find(inPeriod, details, page));
@@ -97,7 +100,7 @@ class EventPages {
         model.addAttribute("filter", filter)
                 .addAttribute("refresh", isSearch || paging.cursor() != null ? null : urlWith("cursor"))
                 .addAttribute("period", period)
-                .addAttribute("chips", findChips(request))
+                .addAttribute("chips", findChips(request, details.lacks()))
                 .addAttribute("outcomes", EventOutcome.values())
                 .addAttribute("producers", producers.names())
                 .addAttribute("types", request.getHeader("HX-Request") == null ? suggestTypes() : List.of());
@@ -174,11 +177,15 @@ class EventPages {
     /** A filter of the current list, and the URL of the list without it. */
     record Chip(String name, String value, String without) {}
 
-    private static List<Chip> findChips(WebRequest request) {
+    /** @param lacks what applies of the request's parameter of that name */
+    private static List<Chip> findChips(WebRequest request, @Nullable String lacks) {
         List<Chip> chips = new ArrayList<>();
         request.getParameterMap().forEach((name, values) -> {
-            if (!values[0].isBlank() && !PAGING.contains(name) && !WITHOUT_CHIP.contains(name)) {
-                chips.add(new Chip(name, values[0], urlWith(name)));
+            String value = name.equals("lacks") ? Objects.toString(lacks, "") : values[0];
+            if (!value.isBlank() && !PAGING.contains(name) && !WITHOUT_CHIP.contains(name)) {
+                var without = firstPage().replaceQueryParam("lacks");
+                without.queryParamIfPresent("lacks", Optional.ofNullable(lacks));
+                chips.add(new Chip(name, value, queryOf(without.replaceQueryParam(name))));
             }
         });
         return chips;
@@ -189,10 +196,16 @@ class EventPages {
      * parameter is removed.
      */
     static String urlWith(String parameter, Object... values) {
-        var url = ServletUriComponentsBuilder.fromCurrentRequest()
+        return queryOf(firstPage().replaceQueryParam(parameter, values));
+    }
+
+    private static UriComponentsBuilder firstPage() {
+        return ServletUriComponentsBuilder.fromCurrentRequest()
                 .replaceQueryParam("cursor")
                 .replaceQueryParam("shown");
-        url.replaceQueryParam(parameter, values);
+    }
+
+    private static String queryOf(UriComponentsBuilder url) {
         return "?" + Objects.toString(url.build().getQuery(), "");
     }
 

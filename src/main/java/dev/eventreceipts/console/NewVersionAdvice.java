@@ -79,7 +79,7 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String
     }
 
     private String versionForFile() {
-        if (isAccepted()) {
+        if (namesNoNewVersion()) {
             return VERSION_PLACEHOLDER;
         }
         JsonNode version = contract.identifyVersion(event);
@@ -136,7 +136,7 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String
     }
 
     private String versionForListener() {
-        if (isAccepted()) {
+        if (namesNoNewVersion()) {
             return VERSION_PLACEHOLDER;
         }
         JsonNode version = contract.identifyVersion(event);
@@ -145,8 +145,9 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String
         return version.asString() + (needsPattern ? "*" : "");
     }
 
-    private boolean isAccepted() {
-        return contract.findVersion(event).isPresent();
+    private boolean namesNoNewVersion() {
+        return contract.findVersion(event).isPresent()
+                || contract.identifyVersion(event).asString().isBlank();
     }
 
     private static String toAttribute(List<?> values) {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -203,6 +204,138 @@ class LinkedNumbersBrowserTests {
         assertThat(readLastEvent()).isBetween(before, after.plusNanos(1_000));
     }
 
+    @Test
+    void incidentOfAnEmptyVersionListsAndDismissesItsEvent() {
+        declare("blank", "{ id: blank, types: [blank] }");
+        Response rejected = sendEmptyVersion("blank");
+        String title = "blank does not accept events without a schema version";
+        open("/console");
+        follow(title);
+        String incident = Browsers.text(browser, "main");
+
+        follow("1 event");
+
+        assertThat(texts("a.row")).containsExactly("blank");
+        assertThat(rejected.text()).contains("version is blank").doesNotContain("add that version");
+        assertThat(incident).doesNotContain("add that version", "name: \"\"");
+        dismissIncident(title);
+    }
+
+    @Test
+    void replayOfAnIncidentIncludesAnEmptyVersion() {
+        declare("any", "{ id: any, types: [any] }");
+        sendEmptyVersion("any");
+        declare("any", "{ id: any, types: [any], versions: ['*'] }");
+        open("/console/incident?reason=schema-version-not-accepted&consumer=any&type=any");
+
+        browser.findElement(By.cssSelector("form[action*='/incident/replay'] button"))
+                .click();
+
+        Browsers.awaitText(browser, "main", "Replay finished");
+        assertThat(Browsers.text(browser, "main")).contains("1 of 1 events accepted");
+    }
+
+    @Test
+    void staleDismissalSaysThatNothingWasLeft() {
+        send("stale", "note.added", 8, "paid", 422);
+        open("/console");
+        follow("notes does not accept schema version 8");
+        String staleTab = browser.getWindowHandle();
+        browser.switchTo().newWindow(WindowType.TAB);
+        dismissIncident("notes does not accept schema version 8");
+        String firstResult = Browsers.text(browser, "main");
+        browser.close();
+        browser.switchTo().window(staleTab);
+
+        dismissShownIncident();
+
+        assertThat(Browsers.text(browser, "main")).contains("Nothing was left to dismiss", "reason was not recorded");
+        assertThat(firstResult).doesNotContain("Nothing was left");
+    }
+
+    @Test
+    void enteredValueReplacesTheFilterForItsAbsence() {
+        send("typed", "note.typed", 1, "paid", 201);
+        open("/console/events?lacks=type");
+
+        browser.findElement(By.name("type")).sendKeys("note.typed", Keys.ENTER);
+        await().until(() -> browser.getCurrentUrl().contains("type=note.typed"));
+        Browsers.awaitText(browser, "h1", "Events");
+
+        assertThat(texts(".filters .chip")).isEmpty();
+        assertThat(texts("a.row")).containsExactly("typed");
+        assertThat(browser.findElements(By.name("lacks"))).isEmpty();
+
+        open("/console/events?lacks=consumer,version&consumer=notes");
+        follow("notes ×");
+        assertThat(texts(".filters .chip")).containsExactly("without version ×");
+    }
+
+    @Test
+    void activityCountsTheFilteredEventsOfAReplay() {
+        declare("picky", "{ id: picky, types: [picky], when: [/status=paid] }");
+        send("picky-paid", "picky", 2, "paid", 422);
+        send("picky-open", "picky", 2, "open", 422);
+        declare("picky", "{ id: picky, types: [picky], accepts: %s, when: [/status=paid] }".formatted(BOTH_VERSIONS));
+        replay("picky");
+
+        open("/console/activity");
+
+        assertThat(texts(".timeline small")).contains("finished: 1 of 2 accepted by picky, 1 filtered");
+    }
+
+    @Test
+    void activityDescribesAPauseAndItsEnd() {
+        receiver.postJson("/consumers/parcels/pause", "{}");
+        receiver.postJson("/consumers/parcels/resume", "{}");
+
+        open("/console/activity");
+
+        assertThat(texts(".timeline a")).startsWith("resumed a consumer", "paused a consumer");
+    }
+
+    @Test
+    void processAgainNamesAReversedPeriod() {
+        open("/console/consumer?id=parcels");
+        browser.findElement(By.id("process-again")).click();
+        browser.executeScript("""
+                const form = document.querySelector('#process-again ~ form');
+                form.elements.from.value = '2026-02-01T00:00';
+                form.elements.to.value = '2026-01-01T00:00';""");
+
+        browser.findElement(By.cssSelector("#process-again ~ form button")).click();
+
+        Browsers.awaitText(browser, "main", "“Delivered from” must be before “Delivered until”.");
+    }
+
+    @Test
+    void reasonOfInvisibleCharactersIsBlank() {
+        for (String reason : List.of("\u00a0", "\u200b", " \ufeff\u3164")) {
+            Response response = receiver.postJson("/consumers/parcels/resume", "{\"reason\":\"%s\"}".formatted(reason));
+
+            assertThat(response.status()).isEqualTo(400);
+            assertThat(response.text()).contains("reason must not be blank");
+        }
+    }
+
+    private static void declare(String consumer, String contract) {
+        contracts.write(consumer, contract);
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
+    }
+
+    private static Response sendEmptyVersion(String idAndType) {
+        Response response = receiver.post(
+                "/events",
+                EventBuilder.order()
+                        .id(idAndType)
+                        .source(SOURCE)
+                        .type(idAndType)
+                        .headers(),
+                "{\"schemaVersion\":\"\"}");
+        assertThat(response.status()).as(response.text()).isEqualTo(422);
+        return response;
+    }
+
     private static Instant readLastEvent() {
         open("/console");
         return Instant.parse(browser.findElement(By.xpath("//tr[td/a = 'All producers']//time"))
@@ -237,6 +370,10 @@ class LinkedNumbersBrowserTests {
     private static void dismissIncident(String title) {
         open("/console");
         follow(title);
+        dismissShownIncident();
+    }
+
+    private static void dismissShownIncident() {
         browser.findElement(By.xpath("//summary[. = 'Or dismiss them']")).click();
         browser.findElement(By.name("why")).sendKeys("a trial", Keys.ENTER);
         Browsers.awaitText(browser, "h1", "closed");

@@ -93,6 +93,9 @@ record VersionCheck(
         if (event.schemaVersion() == null) {
             return version.isNumber() ? explainMissingVersion() : "The data has " + version.asString() + ".";
         }
+        if (version.isString() && version.asString().isBlank()) {
+            return "This event's version is blank, so no contract can name it. Let the producer send a version.";
+        }
         if (version.isString() && ValidEvent.isVersionNumber(version.asString())) {
             return "This event's version is the string %1$s, not a number. To accept it, write name: %1$s in a contract file, or the pattern \"%2$s*\" in a listener's versions."
                     .formatted(shown, version.asString());

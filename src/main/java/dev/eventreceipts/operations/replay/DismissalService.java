@@ -30,6 +30,9 @@ import org.springframework.stereotype.Service;
 @Service
 public class DismissalService implements JobKind<RejectionFilter> {
 
+    /** The result that a job counts for each rejection that it has closed. */
+    public static final String DISMISSED = "dismissed";
+
     private final RejectionRepository rejections;
     private final OpenRejectionTable openRejections;
     private final RejectionQueries rejectionQueries;
@@ -158,7 +161,7 @@ public class DismissalService implements JobKind<RejectionFilter> {
                         audit.add(job.operator(), "dismiss", "/rejections", job.reason(), dismissed + " dismissed");
                 auditItems.add(entry, Replayer.paths(open));
             }
-            return Collections.nCopies(dismissed, "dismissed");
+            return Collections.nCopies(dismissed, DISMISSED);
         });
     }
 }

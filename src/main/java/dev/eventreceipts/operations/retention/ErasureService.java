@@ -15,6 +15,7 @@ import dev.eventreceipts.support.job.JobService;
 import dev.eventreceipts.support.job.Step;
 import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.web.Links;
+import dev.eventreceipts.support.web.OperatorTextValidator;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.time.Duration;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Service;
 import org.springframework.util.Assert;
+import org.springframework.util.StringUtils;
 
 /**
  * Previews, starts and finds erasures. Each erasure is a job, in whose steps {@link Eraser} searches one table after
@@ -113,7 +115,7 @@ public class ErasureService implements JobKind<Criterion> {
 
     /** Adds the job in the caller's transaction, if there is one, and returns its id. */
     public UUID start(Erasure.Scope scope, String operator, String reason) {
-        Assert.hasText(reason, "reason is required.");
+        Assert.isTrue(StringUtils.hasLength(reason) && !OperatorTextValidator.isBlank(reason), "reason is required.");
         Criterion criterion = Criterion.from(scope);
         var request = new JobRequest<>(this, criterion, operator, criterion.redact(reason));
         return jobs.enqueue(request, 0, Job.MAX_RATE).id();

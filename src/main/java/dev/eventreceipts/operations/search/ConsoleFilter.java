@@ -3,6 +3,8 @@ package dev.eventreceipts.operations.search;
 import dev.eventreceipts.support.web.ProblemType;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,24 @@ public record ConsoleFilter(
         ProblemType.INVALID_PARAMETER.throwIf(
                 accepted != null && !accepted.matches("by-consumer|on-arrival"),
                 "accepted must be by-consumer or on-arrival.");
+    }
+
+    /** Removes from {@link #lacks} the attributes for which the filter has a value, because the value replaces that. */
+    public ConsoleFilter overriddenBy(ReceiptFilter filter) {
+        if (lacks == null) {
+            return this;
+        }
+        validate();
+        RejectionFilter values = filter.toRejectionFilter(NONE);
+        String remaining = Stream.of(lacks.split(","))
+                .filter(attribute -> switch (attribute) {
+                    case "consumer" -> values.consumer() == null;
+                    case "producer" -> values.producer() == null;
+                    case "type" -> values.type() == null;
+                    default -> values.schemaVersion() == null;
+                })
+                .collect(Collectors.joining(","));
+        return new ConsoleFilter(reason, resolution, remaining.isEmpty() ? null : remaining, accepted, activity);
     }
 
     boolean selectsOnlyRejections() {

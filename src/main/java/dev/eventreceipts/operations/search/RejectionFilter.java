@@ -125,14 +125,21 @@ public record RejectionFilter(
                         criteria.left(((HibernateCriteriaBuilder) criteria).value(subject), criteria.literal(200))));
     }
 
+    /** A configured name is never stored empty, so one range of the index holds all rejections without it. */
+    private static Specification<Rejection> hasName(String attribute, @Nullable String name) {
+        return "".equals(name)
+                ? (row, query, criteria) -> row.get(attribute).isNull()
+                : Conditions.equal(attribute, name);
+    }
+
     private Specification<Rejection> cause() {
         if (isAboutOneCause()) {
             return Conditions.equal("cause", Rejection.hash(reason, consumer, producer, schemaVersion, exactType()));
         }
         return Specification.allOf(
                 Conditions.equal("reason", reason),
-                Conditions.equal("consumer", consumer),
-                Conditions.equal("producer", producer),
+                hasName("consumer", consumer),
+                hasName("producer", producer),
                 Conditions.equal("schemaVersion", schemaVersion),
                 TextFilter.parse(type).toCondition("type"));
     }

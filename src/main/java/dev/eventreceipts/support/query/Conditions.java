@@ -1,6 +1,7 @@
 package dev.eventreceipts.support.query;
 
 import jakarta.persistence.criteria.Path;
+import jakarta.persistence.criteria.Predicate;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.UUID;
@@ -15,7 +16,8 @@ public final class Conditions {
 
     /**
      * @param path the name of an attribute, or of one behind an association: {@code event.type}
-     * @param value null matches every row, and an empty string matches the rows without this attribute
+     * @param value null matches every row, and an empty string matches the rows in which this attribute is absent or
+     *     empty. A sender can cause either, and neither a filter nor an incident's cause distinguishes them
      */
     public static <T> Specification<T> equal(String path, @Nullable Object value) {
         return (row, query, criteria) -> {
@@ -23,7 +25,8 @@ public final class Conditions {
                 return null;
             }
             Path<?> attribute = find(row, path);
-            return "".equals(value) ? attribute.isNull() : criteria.equal(attribute, value);
+            Predicate isEqual = criteria.equal(attribute, value);
+            return "".equals(value) ? criteria.or(attribute.isNull(), isEqual) : isEqual;
         };
     }
 

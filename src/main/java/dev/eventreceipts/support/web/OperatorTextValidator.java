@@ -4,6 +4,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.springframework.core.MethodParameter;
 import org.springframework.http.HttpInputMessage;
 import org.springframework.http.converter.HttpMessageConverter;
@@ -23,6 +24,15 @@ public class OperatorTextValidator extends RequestBodyAdviceAdapter {
 
     /** The limit for all text except reasons. It is high because filters may contain long ids and sources. */
     private static final int MAX_LENGTH = 65_536;
+
+    /** Spaces, control and format characters, lone combining marks, and the Hangul and Braille blanks. */
+    private static final Pattern INVISIBLE =
+            Pattern.compile("[\\p{Z}\\p{Cc}\\p{Cf}\\p{M}\\u115F\\u1160\\u2800\\u3164\\uFFA0]*+");
+
+    /** Whether a reason shows nothing to its reader. {@link String#isBlank} misses no-break and zero-width spaces. */
+    public static boolean isBlank(String reason) {
+        return INVISIBLE.matcher(reason).matches();
+    }
 
     @Override
     public boolean supports(MethodParameter parameter, Type type, Class<? extends HttpMessageConverter<?>> converter) {
@@ -89,7 +99,7 @@ public class OperatorTextValidator extends RequestBodyAdviceAdapter {
     private static void check(String name, String text) {
         boolean isReason = name.equals("reason") || name.equals("why"); // An incident's form calls it "why".
         ProblemType.INVALID_PARAMETER.throwIf(
-                isReason && !text.isEmpty() && text.isBlank(), name + " must not be blank.");
+                isReason && !text.isEmpty() && isBlank(text), name + " must not be blank.");
         int maxLength = isReason ? MAX_REASON_LENGTH : MAX_LENGTH;
         ProblemType.INVALID_PARAMETER.throwIf(
                 text.length() > maxLength, name + " must have at most " + maxLength + " characters.");
