@@ -20,6 +20,8 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.http.HttpStatus;
 import org.springframework.http.HttpStatusCode;
 import org.springframework.http.MediaType;
+import org.springframework.security.web.WebAttributes;
+import org.springframework.security.web.csrf.CsrfException;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionException;
 import org.springframework.util.ClassUtils;
@@ -42,11 +44,14 @@ import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
  * Shows a page instead of JSON when a page of the console fails, or when a browser opens an address that does not exist
  * or needs the unavailable database. All other errors are left to the REST API's handler.
  *
- * <p>If a form has failed, {@code console.js} shows the page's message in that form. Where the message names a
- * parameter as its first word or in parentheses, the script names the field's label instead.
+ * <p>If a form has failed, {@code forms.js} shows the page's message in that form. Where the message names a parameter
+ * as its first word or in parentheses, the script names the field's label instead.
  */
 @Component
 class ErrorPages implements HandlerExceptionResolver, HandlerInterceptor, WebMvcConfigurer, Ordered {
+
+    private static final String MISSING_ROLE =
+            "You may not do this. Reading requires the role viewer, and changes require the role admin.";
 
     private final LocalAccess localAccess;
 
@@ -139,20 +144,22 @@ class ErrorPages implements HandlerExceptionResolver, HandlerInterceptor, WebMvc
                 && status != HttpStatus.UNAUTHORIZED.value()
                 && isFromBrowser(request, String.valueOf(request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI)))) {
             throw new ModelAndViewDefiningException(
-                    status == HttpStatus.FORBIDDEN.value() && localAccess.isOpen()
-                            ? forbiddenWithoutOperators(request)
+                    status == HttpStatus.FORBIDDEN.value()
+                            ? page(HttpStatus.FORBIDDEN, describeRefusal(request))
                             : page(HttpStatusCode.valueOf(status)));
         }
         return true;
     }
 
-    private static ModelAndView forbiddenWithoutOperators(HttpServletRequest request) {
-        return page(
-                HttpStatus.FORBIDDEN,
-                RequestOrigin.isOtherMachine(request)
-                        ? "Without credentials, the console answers only local requests. Open it as localhost without a proxy,"
-                                + " or configure an operator in event-receipts.operators."
-                        : "You may not do this, or the form has expired. Reload the page.");
+    private String describeRefusal(HttpServletRequest request) {
+        if (localAccess.isOpen() && RequestOrigin.isOtherMachine(request)) {
+            return "Without credentials, the console answers only local requests. Open it as localhost without a proxy,"
+                    + " or configure an operator in event-receipts.operators.";
+        }
+        if (request.getAttribute(WebAttributes.ACCESS_DENIED_403) instanceof CsrfException) {
+            return "The form has expired, so nothing was changed. Go back, and reload its page.";
+        }
+        return localAccess.isOpen() ? "You may not do this from another site." : MISSING_ROLE;
     }
 
     /**
@@ -174,9 +181,9 @@ class ErrorPages implements HandlerExceptionResolver, HandlerInterceptor, WebMvc
                 status,
                 switch (status.value()) {
                     case 400 -> "A parameter or a form field is missing or not valid.";
-                    case 403 ->
-                        "You may not do this, or the form has expired. Reload the page, or sign in as an administrator.";
+                    case 403 -> MISSING_ROLE;
                     case 404, 405 -> "There is nothing at this address.";
+                    case 413, 414, 431 -> "The text is too long. Shorten it.";
                     case 429 -> "There were too many requests. Try again in a minute.";
                     case 503 -> "The database is unavailable. Try again in a moment.";
                     default ->

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
+import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.interactions.Actions;
 
@@ -57,7 +58,7 @@ class FormsAndRefreshBrowserTests {
     static void start() throws IOException {
         target = new WebServer(FormsAndRefreshBrowserTests::answer);
         ContractDirectory contracts = new ContractDirectory();
-        for (String name : List.of("billing", "letters", "mail", "parcels", "reminders", "stock", "tickets")) {
+        for (String name : List.of("billing", "letters", "mail", "notes", "parcels", "reminders", "stock", "tickets")) {
             contracts.write(name, "{ id: %1$s, from: [shop], types: [%1$s], deliver-to: erp }".formatted(name));
         }
         running = RunningReceiver.start(
@@ -65,6 +66,8 @@ class FormsAndRefreshBrowserTests {
                 "--spring.config.additional-location=classpath:secured.yaml",
                 "--event-receipts.operators.prometheus.role=metrics",
                 "--event-receipts.operators.prometheus.password=" + PASSWORD_HASH,
+                "--event-receipts.operators.grace.role=admin",
+                "--event-receipts.operators.grace.password=" + PASSWORD_HASH,
                 "--event-receipts.contracts=" + contracts.path(),
                 "--event-receipts.targets.erp.url=" + target.url(),
                 "--event-receipts.targets.erp.idempotent=true",
@@ -402,6 +405,142 @@ class FormsAndRefreshBrowserTests {
         button("Sign out").click();
 
         awaitText("main", "You are signed out.");
+    }
+
+    @Test
+    void unansweredFormSaysThatItMayHaveArrivedAndFreesThePage() {
+        open("/erasures");
+        browser.executeScript("""
+                const timeout = AbortSignal.timeout.bind(AbortSignal);
+                AbortSignal.timeout = millis => timeout(millis / 100);""");
+        proxy.answerWith(exchange -> {}); // The exchange stays open.
+
+        find("[name=text]").sendKeys("frozen@example.com", Keys.ENTER);
+
+        awaitText("main form", "The receiver does not answer.", "The form may have arrived");
+        assertThat(valueOf("[name=text]")).isEqualTo("frozen@example.com");
+        proxy.answerWith(null);
+        button("Sign out").click();
+        awaitText("main", "You are signed out.");
+    }
+
+    @Test
+    void staleTokenKeepsTheValuesAndChangesNothing() {
+        open("/erasures");
+        signInInAnotherTab();
+
+        find("[name=text]").sendKeys("stale@example.com", Keys.ENTER);
+
+        awaitText("main", "Your session had expired", "What you entered is still here.");
+        assertThat(text("main")).doesNotContain("What would be erased");
+        assertThat(valueOf("[name=text]")).isEqualTo("stale@example.com");
+
+        browser.manage().deleteAllCookies();
+        button("Preview").click();
+        awaitText("h1", "Sign in");
+        Browsers.signIn(browser, "ada", PASSWORD);
+        awaitText("main", "What you entered is still here.");
+        button("Preview").click();
+        awaitText("main", "What would be erased");
+    }
+
+    @Test
+    void staleTokenDoesNotPreventSigningOutOrIn() {
+        open("/erasures");
+        signInInAnotherTab();
+
+        button("Sign out").click();
+
+        awaitText("main", "You are signed out.");
+        open("/erasures");
+        awaitText("h1", "Sign in");
+        browser.manage().deleteAllCookies();
+        Browsers.signIn(browser, "ada", PASSWORD);
+    }
+
+    @Test
+    void missingRoleIsNotCalledAnExpiredForm() {
+        openLogin();
+
+        find("[name=username]").sendKeys("prometheus", Keys.TAB, PASSWORD, Keys.ENTER);
+
+        awaitText("h1", "You may not do this");
+        assertThat(text("h1")).contains("role viewer").doesNotContain("expired");
+    }
+
+    @Test
+    void savedValuesAreNotRestoredForAnotherOperator() {
+        open("/erasures");
+        expireSession();
+        find("[name=text]").sendKeys("private@example.com", Keys.ENTER);
+        awaitText("h1", "Sign in");
+
+        Browsers.signIn(browser, "grace", PASSWORD);
+
+        awaitText("main", "Erase personal data", "had expired");
+        assertThat(valueOf("[name=text]")).isEmpty();
+        assertThat(text("main")).doesNotContain("Your session", "still here");
+        assertThat(browser.executeScript("return JSON.stringify(sessionStorage)"))
+                .asString()
+                .doesNotContain("example.com");
+    }
+
+    @Test
+    void bannerDoesNotPromiseValuesWhoseFormHasGone() {
+        running.bean(PauseService.class).pause("notes", "ada", null);
+        send("notes", "gone");
+        open("/event?source=" + SOURCE + "&id=gone");
+        find("[name=reason]").sendKeys("a test");
+        expireSession();
+        refresh("#outcome");
+        awaitText("h1", "Sign in");
+        running.bean(PauseService.class).resume("notes", "ada", null);
+        ReceiverClient ada = running.client().asOperator("ada");
+        await().until(() ->
+                !ada.get("/messages?outcome=delivered&id=gone").items().isEmpty());
+
+        Browsers.signIn(browser, "ada", PASSWORD);
+
+        awaitText("main", "Your session had expired");
+        assertThat(text(".expired")).contains("could not be kept").doesNotContain("still here", "this form");
+    }
+
+    @Test
+    void longTextIsCalledTooLong() {
+        open("/erasures");
+        browser.executeScript("arguments[0].value = 'a'.repeat(300000)", find("[name=text]"));
+        button("Preview").click();
+        awaitText("main form", "The text is too long.");
+
+        open("/events");
+        proxy.answerWith(WebServer.answer(414));
+        find("[name=type]").sendKeys("mail", Keys.ENTER);
+        awaitText("#search", "The text is too long.");
+    }
+
+    @Test
+    void yearWithFiveDigitsIsAMistakeInItsField() {
+        open("/consumer?id=mail&processAgain=true");
+        String form = "#process-again ~ form";
+        browser.executeScript("""
+                window.errors = [];
+                addEventListener('error', event => errors.push(event.message));
+                arguments[0].value = '20270-01-01T00:00';""", find(form + " [name=to]"));
+
+        button("Count events to resend").click();
+
+        awaitText(form, "“Delivered until” is not valid.");
+        assertThat(browser.executeScript("return errors.join()")).isEqualTo("");
+    }
+
+    /** Replaces the session and the CSRF token, while the present tab keeps its page. */
+    private static void signInInAnotherTab() {
+        String first = browser.getWindowHandle();
+        browser.switchTo().newWindow(WindowType.TAB);
+        openLogin();
+        Browsers.signIn(browser, "ada", PASSWORD);
+        browser.close();
+        browser.switchTo().window(first);
     }
 
     private static void send(String type, String id) {
