@@ -78,7 +78,8 @@ record Diagnosis(
     /**
      * The steps that lead to the repair of the events in a scope.
      *
-     * @param newest the newest of those events that were examined
+     * @param newest the newest of those events that were examined, and are typical
+     * @param skipsNewerEvent whether a newer event was passed over, because it is not typical
      * @param value the value at fault in the newest event, such as "time was 2026-12-24 18:36"; null if there is none
      * @param messageForProducer null unless the producer must correct the events
      * @param conflictWarning null unless a correction with the same id may be an identity conflict for another consumer
@@ -88,6 +89,7 @@ record Diagnosis(
     record Steps(
             Scope scope,
             Rejection newest,
+            boolean skipsNewerEvent,
             FixedBy fixedBy,
             Analysis analysis,
             @Nullable String value,

@@ -99,20 +99,6 @@ record EventPageModel(
                 .orElse("an unknown source");
     }
 
-    /**
-     * The stored reason of the open rejection at this link, if it no longer applies; otherwise null. The timeline shows
-     * it instead of the stored detail, whose advice has already been followed.
-     */
-    public @Nullable String formerReasonAt(String link) {
-        return rejectedContents.stream()
-                .flatMap(content -> content.rejections.stream())
-                .filter(open -> link.endsWith("/rejections/" + open.rejection.id()))
-                .filter(open -> open.isCauseGone || !open.why.code().equals(open.rejection.reason()))
-                .map(open -> open.rejection.reason())
-                .findFirst()
-                .orElse(null);
-    }
-
     public List<EventRow> outcomesByConsumer() {
         return outcomes.stream().sorted(EventRow.BY_CONSUMER).toList();
     }
@@ -297,7 +283,12 @@ record EventPageModel(
             boolean isLaterDelivery,
             @Nullable String value,
             boolean isProvidersConflict,
-            boolean mayReplay) {}
+            boolean mayReplay) {
+
+        boolean hasStoredReason() {
+            return !isCauseGone && why.code().equals(rejection.reason());
+        }
+    }
 
     /**
      * One content of the event, with the open rejection of each consumer that does not accept it.
@@ -347,19 +338,10 @@ record EventPageModel(
             return rejections.stream().filter(OpenRejection::mayReplay).toList();
         }
 
-        /**
-         * The text of a button that concerns only one rejection, such as "Dismiss for billing". It also names the
-         * reason if the consumer has rejected this content for several.
-         */
+        /** The text of a button that concerns only one consumer, such as "Dismiss for billing". */
         public String label(String action, OpenRejection open) {
             String consumer = open.rejection.consumer();
-            if (consumer == null) {
-                return action;
-            }
-            long ofConsumer = rejections.stream()
-                    .filter(each -> consumer.equals(each.rejection.consumer()))
-                    .count();
-            return action + " for " + consumer + (ofConsumer > 1 ? " (" + open.rejection.reason() + ")" : "");
+            return consumer == null ? action : action + " for " + consumer;
         }
 
         private boolean isLaterDelivery() {

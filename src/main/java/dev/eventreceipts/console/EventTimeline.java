@@ -1,5 +1,6 @@
 package dev.eventreceipts.console;
 
+import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.rejection.Rejection;
@@ -18,6 +19,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -30,6 +33,8 @@ class EventTimeline {
     private static final Set<String> CLOSING_ACTIONS = Set.of("dismiss", "record-as-new");
 
     private static final Set<String> REPLAY_ACTIONS = Set.of("replay", "replay-start");
+
+    private static final String REOPENED = "The producer's retry has reopened the rejection";
 
     private static final String REPLAYED = "replayed it";
 
@@ -73,8 +78,12 @@ class EventTimeline {
         }
     }
 
-    /** Returns the steps in chronological order. Steps with the same time keep the order in which they are added. */
-    List<Step> build(History history, List<OutboxMessage> sent) {
+    /**
+     * Returns the steps in chronological order. Steps with the same time keep the order in which they are added.
+     *
+     * @param current the open rejections whose stored reason still applies. Only they keep their advice
+     */
+    List<Step> build(History history, List<OutboxMessage> sent, RelatedRejections related, Set<UUID> current) {
         List<StoredReceipt> receipts = history.receipts().stream()
                 .sorted(Comparator.comparing(StoredReceipt::consumer))
                 .toList();
@@ -94,14 +103,28 @@ class EventTimeline {
 
         List<Step> steps = new ArrayList<>();
         steps.add(new Step(first, "sent", producer, "sent it", null));
-        history.rejections().forEach(rejection -> steps.addAll(describeRejection(rejection, history)));
+        for (Rejection rejection : history.rejections()) {
+            String why = current.contains(rejection.id())
+                    ? rejection.firstViolation().detail()
+                    : describePastReason(rejection);
+            steps.addAll(describeRejection(rejection, history, why, related.of(rejection), actions));
+        }
         receipts.forEach(receipt -> steps.add(describeReceipt(receipt)));
         describeDuplicates(receipts, producer).ifPresent(steps::add);
         sent.forEach(message -> steps.addAll(describeMessage(message, receipts, first)));
+        Map<String, Rejection> byPath =
+                history.rejections().stream().collect(Collectors.toMap(EventTimeline::pathOf, rejection -> rejection));
         Map<Step, Instant> sortTimes = new HashMap<>();
         for (Action action : actions) {
             String text =
                     ACTIONS.getOrDefault(action.action(), action.action()).formatted(namesByPath.get(action.target()));
+            Rejection dismissed = action.action().equals("dismiss") ? byPath.get(action.target()) : null;
+            if (dismissed != null && repeatsDismissal(action, dismissed, related.of(dismissed), actions)) {
+                continue;
+            }
+            if (dismissed != null && dismissed.consumer() != null) {
+                text += " for " + dismissed.consumer();
+            }
             String reason = action.reason() == null ? null : "“" + action.reason() + "”";
             Step step = new Step(action.at(), "action", action.operator(), text, reason);
             steps.add(step);
@@ -117,11 +140,63 @@ class EventTimeline {
         return steps;
     }
 
-    private List<Step> describeRejection(Rejection rejection, History history) {
+    /** Whether one press of Dismiss has also left an earlier entry in the audit log, for a related rejection. */
+    private static boolean repeatsDismissal(
+            Action action, Rejection dismissed, List<Rejection> related, List<Action> actions) {
+        return findDismissals(related, actions.subList(actions.indexOf(action) + 1, actions.size()))
+                .filter(earlier -> earlier.operator().equals(action.operator())
+                        && Objects.equals(earlier.reason(), action.reason()))
+                .anyMatch(earlier -> earlier.at().isAfter(dismissed.firstSeenAt())
+                        && earlier.at().plusSeconds(1).isAfter(action.at()));
+    }
+
+    private static Stream<Action> findDismissals(List<Rejection> rejections, List<Action> actions) {
+        List<String> paths = rejections.stream().map(EventTimeline::pathOf).toList();
+        return actions.stream().filter(action -> action.action().equals("dismiss") && paths.contains(action.target()));
+    }
+
+    /** The stored detail is in the present tense, and may give advice that has been followed since. */
+    private static String describePastReason(Rejection rejection) {
+        String name = Reason.nameIn(rejection.reason());
+        String text =
+                switch (rejection.reasonType()) {
+                    case SCHEMA_VERSION_NOT_ACCEPTED ->
+                        rejection.schemaVersion() == null
+                                ? "An event without a schema version was not accepted"
+                                : "Schema version " + rejection.schemaVersion() + " was not accepted";
+                    case TYPE_NOT_IN_CONTRACT -> "There was no subscription to its type";
+                    case DATASCHEMA_MISMATCH -> "Its dataschema was not accepted";
+                    case MISSING_DATA_FIELD -> "The field " + name + " was missing";
+                    case MISSING_KEY -> "The ordering key " + name + " was missing";
+                    case INVALID_DATA_FIELD -> "The value of " + name + " was not accepted";
+                    case DATA_VIOLATES_SCHEMA -> "Its data did not match the schema";
+                    case IDENTITY_CONFLICT -> "Its id was already recorded with different content";
+                    case MISSING_SCHEMA_VERSION -> "The schema version was missing";
+                    case MISSING_ATTRIBUTE -> "The attribute " + name + " was missing";
+                    case INVALID_ATTRIBUTE -> "The attribute " + name + " was invalid";
+                    case INVALID_ATTRIBUTE_NAME -> "An attribute had an invalid name";
+                    case SOURCE_OUTSIDE_BOUNDARY -> "Its source was outside the boundary";
+                    case SOURCE_NOT_ALLOWED -> "Its source was not allowed";
+                    case UNSUPPORTED_CONTEXT_VERSION -> "Its CloudEvents version was not supported";
+                    case UNSUPPORTED_CONTENT_TYPE -> "Its media type was not supported";
+                    case UNSUPPORTED_CONTENT_ENCODING -> "Its content encoding was not supported";
+                    case MALFORMED_EVENT -> "It could not be parsed";
+                    case EVENT_TOO_LARGE -> "It was too large to be stored";
+                };
+        return text + " (" + rejection.reason() + ").";
+    }
+
+    private List<Step> describeRejection(
+            Rejection rejection, History history, String why, List<Rejection> related, List<Action> actions) {
+        Instant arrivedAt = rejection.firstSeenAt();
+        boolean isRepeated =
+                related.stream().anyMatch(other -> other.firstSeenAt().isBefore(arrivedAt));
+        boolean hasReopened =
+                findDismissals(related, actions).anyMatch(action -> action.at().isBefore(arrivedAt));
         String who = nameOf(rejection);
         String what = history.isLaterDelivery(rejection) ? "another delivery with the same id" : "it";
-        String text = (rejection.isUnhandled() ? "stored " : "rejected ") + what;
-        String detail = rejection.firstViolation().detail();
+        String text = (rejection.isUnhandled() ? "stored " : "rejected ") + what + (isRepeated ? " again" : "");
+        String detail = hasReopened ? REOPENED + ". " + why : why;
         String style = styleOf(rejection);
         Step rejected = new Step(findTimeOf(rejection), style, who, text, detail, "/console" + pathOf(rejection));
         Instant triedAt = rejection.lastTriedAt();
@@ -153,7 +228,7 @@ class EventTimeline {
             at = Collections.max(List.of(at, undoneClosings.get(0))); // The two clocks may differ by a second.
             style = styleOf(rejection);
             note = undoneClosings.size() == 1
-                    ? "The producer's retry has reopened the rejection"
+                    ? REOPENED
                     : "The producer's retries have reopened the rejection %d times".formatted(undoneClosings.size());
         } else if (rejection.isRecordedAsNew() && rejection.wasSeenAfterClosing()) {
             note = "The rejection stays closed, because this delivery is recorded as a new event";

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -93,14 +94,26 @@ class IncidentDiagnosis {
         return new Diagnosis(group, contract, forecast, steps);
     }
 
-    /** Chooses the event to explain: the newest one with the most frequent reason, if possible of the group's type. */
+    /**
+     * Chooses the event to explain: the newest one with the most frequent reason, if possible of the group's type. A
+     * rejected version says nothing about the data, so its example must also lack the fields that most events lack.
+     */
     private static Optional<Prediction> findExample(Group group, Forecast forecast) {
         Map<String, Long> frequencies = forecast.reasons();
+        Map<List<String>, Long> shapes = forecast.unfixed().stream()
+                .filter(IncidentDiagnosis::hasRejectedVersion)
+                .collect(Collectors.groupingBy(Prediction::missingFields, Collectors.counting()));
         return forecast.unfixed().stream()
                 .max(Comparator.comparing(
                                 (Prediction each) -> Objects.equals(each.event().type(), group.type()))
                         .thenComparing(each -> frequencies.getOrDefault(each.reason(), 0L))
+                        .thenComparing(
+                                each -> hasRejectedVersion(each) ? shapes.getOrDefault(each.missingFields(), 0L) : 0L)
                         .thenComparing(Prediction::firstSeenAt));
+    }
+
+    private static boolean hasRejectedVersion(Prediction prediction) {
+        return Reason.SCHEMA_VERSION_NOT_ACCEPTED.code().equals(prediction.reason());
     }
 
     private Scope scopeOf(Prediction example, Group group, long count, Forecast forecast) {
@@ -132,9 +145,15 @@ class IncidentDiagnosis {
                     ? writeAboutOne(newest, analysis.why(), value, warning)
                     : writeAboutMany(scope, newest, analysis.why(), value, warning);
         }
+        boolean skipsNewerEvent = forecast.unfixed().stream()
+                .filter(each -> scope.reason().equals(each.reason()))
+                .filter(each ->
+                        Objects.equals(each.event().type(), newest.event().type()))
+                .anyMatch(each -> each.firstSeenAt().isAfter(newest.firstSeenAt()));
         return new Steps(
                 scope,
                 newest,
+                skipsNewerEvent,
                 fixedBy,
                 analysis,
                 value,
@@ -276,7 +295,8 @@ class IncidentDiagnosis {
                 byCondition,
                 compared,
                 List.of(),
-                new NewVersionAdvice(contract, event, compared == null ? List.of() : compared.missingFields()),
+                new NewVersionAdvice(
+                        contract, event, compared == null ? List.of() : compared.missingFields(), forecast),
                 fix);
     }
 }

@@ -6,6 +6,7 @@ import dev.eventreceipts.core.contract.AcceptedVersion;
 import dev.eventreceipts.core.contract.Condition;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Field;
+import dev.eventreceipts.operations.incident.Forecast;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,8 +22,12 @@ import tools.jackson.databind.node.StringNode;
  * event, and a placeholder if the event names no new version.
  *
  * @param missingFields the fields that the consumer reads, and that the event lacks
+ * @param forecast the incident's examined events, to all of which the advice must apply
  */
-record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String> missingFields) {
+record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String> missingFields, Forecast forecast) {
+
+    /** An adapter applies to all events of its version, so it would reject those that still have the field. */
+    private static final int MIN_PERCENT_TO_ADAPT = 95;
 
     /** Is no JSON Pointer, so that a contract does not load until a person has replaced it. */
     private static final String POINTER_PLACEHOLDER = "<where it is now>";
@@ -92,12 +97,31 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String
         return !fieldsToAdapt().isEmpty();
     }
 
-    /** The missing fields, and the fields whose values the newest accepted version converts. */
+    /** A sentence for each field that some of the examined events lack, and others have. */
+    public List<String> describePartlyMissingFields() {
+        Stream<String> ofOthers = forecast.predictions().stream().flatMap(each -> each.missingFields().stream());
+        return Stream.concat(missingFields.stream(), ofOthers)
+                .distinct()
+                .filter(field -> forecast.countLacking(field) > 0 && forecast.countLacking(field) < forecast.size())
+                .map(field ->
+                        "%s of %s %s %s the field %s. A change for these events must keep reading the field in the others."
+                                .formatted(
+                                        TextFormatter.number(forecast.countLacking(field)),
+                                        TextFormatter.number(forecast.size()),
+                                        forecast.isSample() ? "sampled events" : "events",
+                                        forecast.countLacking(field) == 1 ? "lacks" : "lack",
+                                        field))
+                .toList();
+    }
+
+    /** The fields that nearly all events lack, and the fields whose values the newest accepted version converts. */
     private List<String> fieldsToAdapt() {
         Stream<String> converted = contract.partFor(event).reads().stream()
                 .map(Field::name)
                 .filter(field -> !conversionOf(field).isEmpty());
-        return Stream.concat(missingFields.stream(), converted).distinct().toList();
+        Stream<String> moved = missingFields.stream()
+                .filter(field -> 100 * forecast.countLacking(field) >= (long) MIN_PERCENT_TO_ADAPT * forecast.size());
+        return Stream.concat(moved, converted).distinct().toList();
     }
 
     /** An adapter for each of those fields. It has placeholders, because only a person knows the place and the unit. */

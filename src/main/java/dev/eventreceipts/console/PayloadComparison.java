@@ -208,7 +208,7 @@ class PayloadComparison {
             }
         }
         for (Field field : contract.partFor(event).reads()) {
-            JsonPointer pointer = locate(field, contract, event);
+            JsonPointer pointer = contract.locate(field, event);
             JsonNode value = event.json().at(pointer);
             boolean hasValue = !value.isMissingNode() && field.type().includes(value);
             // A condition may miss an attribute that has the name of a field.
@@ -227,14 +227,8 @@ class PayloadComparison {
     static Map<JsonPointer, String> fieldsByPointer(ConsumerContract contract, ValidEvent event) {
         Map<JsonPointer, String> fields = new LinkedHashMap<>();
         for (Field field : contract.partFor(event).reads()) {
-            fields.put(locate(field, contract, event), field.name());
+            fields.put(contract.locate(field, event), field.name());
         }
         return fields;
-    }
-
-    private static JsonPointer locate(Field field, ConsumerContract contract, ValidEvent event) {
-        return contract.findVersion(event)
-                .map(version -> version.placeOf(field, event.json()))
-                .orElseGet(() -> field.placeIn(event.json()));
     }
 }

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +58,28 @@ class RejectedContentFinder {
                 .toList();
     }
 
+    /**
+     * Reads only the inputs of consumers that have several rejections.
+     *
+     * @param opened is always compared, however many rejections the event has
+     */
+    RelatedRejections findRelated(History history, @Nullable Rejection opened) {
+        UUID openedId = opened == null ? null : opened.id();
+        Map<String, List<Rejection>> byConsumer = history.rejections().stream()
+                .filter(rejection -> rejection.consumer() != null)
+                .sorted(Comparator.comparing(
+                                (Rejection rejection) -> !rejection.id().equals(openedId))
+                        .thenComparing(rejection -> !rejection.isOpen()))
+                .collect(Collectors.groupingBy(Rejection::consumer, LinkedHashMap::new, Collectors.toList()));
+        Map<List<Object>, List<Rejection>> groups = byConsumer.values().stream()
+                .filter(rejections -> rejections.size() > 1)
+                .flatMap(List::stream)
+                .limit(MAX_REJECTIONS)
+                .collect(Collectors.groupingBy(
+                        rejection -> List.of(Objects.toString(rejection.consumer()), contentIdOf(rejection))));
+        return new RelatedRejections(List.copyOf(groups.values()));
+    }
+
     /** An input that no consumer has read counts as a content of its own. */
     private UUID contentIdOf(Rejection rejection) {
         ValidEvent event = rejection.consumer() == null ? null : diagnosis.readEvent(rejection);
@@ -63,10 +87,17 @@ class RejectedContentFinder {
     }
 
     private RejectedContent describe(List<Rejection> rejections, History history, boolean isOpened) {
-        List<OpenRejection> described = rejections.stream()
-                .sorted(Comparator.comparing(rejection -> Objects.toString(rejection.consumer(), "")))
+        // Of a consumer's rejections of this content, the page shows the one whose reason still applies.
+        Comparator<OpenRejection> byRelevance = Comparator.comparing(OpenRejection::hasStoredReason)
+                .thenComparing(open -> open.rejection().lastSeenAt());
+        List<OpenRejection> described = List.copyOf(rejections.stream()
                 .map(rejection -> describe(rejection, history))
-                .toList();
+                .collect(Collectors.toMap(
+                        open -> Objects.toString(open.rejection().consumer(), ""),
+                        open -> open,
+                        BinaryOperator.maxBy(byRelevance),
+                        TreeMap::new))
+                .values());
         List<String> inConflict = described.stream()
                 .filter(open -> open.why().reason().isConflict())
                 .flatMap(open -> Stream.ofNullable(open.rejection().consumer()))

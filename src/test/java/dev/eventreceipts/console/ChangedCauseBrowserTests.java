@@ -9,12 +9,15 @@ import dev.eventreceipts.fixtures.Browsers;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.operations.replay.DismissalService;
+import dev.eventreceipts.operations.search.RejectionFilter;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +50,12 @@ class ChangedCauseBrowserTests {
                 "--event-receipts.contracts=" + CONTRACTS.path(),
                 "--event-receipts.max-event-size=5MB");
         browser = Browsers.chromium("--window-size=1400,900");
+    }
+
+    /** The overview lists only the first incidents, so no test leaves its own behind. */
+    @AfterEach
+    void dismissRejections() {
+        running.bean(DismissalService.class).dismissAll(RejectionFilter.ALL, "ada", "The test has ended.");
     }
 
     @AfterAll
@@ -94,8 +103,8 @@ class ChangedCauseBrowserTests {
         send("replayed", "open", 25, OPEN);
         declare("replayed", "1, 4");
 
-        replay("replayed", "Replay finished: 125 of 137 events accepted");
-        replay("replayed-paid", "Replay finished: 100 of 137 events accepted, 25 filtered");
+        replay("replayed", "replayed", "Replay finished: 125 of 137 events accepted");
+        replay("replayed-paid", "replayed", "Replay finished: 100 of 137 events accepted, 25 filtered");
 
         open("/console");
         assertThat(text("#overview"))
@@ -222,9 +231,109 @@ class ChangedCauseBrowserTests {
         assertThat(text("#contact")).contains("dismiss");
     }
 
-    private static void replay(String consumer, String result) {
-        openIncident(consumer, "replayed");
-        browser.findElement(By.xpath("//button[.='Replay 137 events']")).click();
+    @ParameterizedTest
+    @CsvSource({"few, 125, 12, false", "most, 12, 125, false", "nearly, 1, 99, true"})
+    void adviceAdaptsOnlyAFieldThatNearlyAllEventsLack(String type, int right, int wrong, boolean adapts) {
+        declare(type, "1");
+        send(type, "right", right, PAID);
+        send(type, "wrong", wrong, RENAMED);
+
+        openIncident(type, type);
+
+        assertThat(text("#fix .repairs pre"))
+                .endsWith(adapts ? "adapt: [{ field: status, pointer: <where it is now> }] }" : "- { version: 4 }");
+        assertThat(text("#fix")).contains("%d of %d events lack the field status".formatted(wrong, right + wrong));
+        assertThat(text(".diff").contains("/state")).isEqualTo(wrong > right);
+        assertThat(text(".diff").contains("Newest")).isEqualTo(wrong > right);
+    }
+
+    @Test
+    void titleSaysThatEventsWaitForAReplayOnceTheirVersionIsAccepted() {
+        declare("waiting", "1");
+        send("waiting", "wrong", 2, RENAMED);
+        send("waiting", "right", 3, PAID);
+        open("/console");
+        assertThat(text("#overview")).contains("waiting does not accept schema version 4");
+        declare("waiting", "1, 4");
+
+        String title = "Some events that waiting has rejected wait for a replay";
+        open("/console");
+        assertThat(text("#overview")).contains(title).doesNotContainPattern("waiting\\S* does not accept");
+        openIncident("waiting", "waiting");
+        assertThat(text("h1")).startsWith(title);
+        open("/console/consumer?id=waiting");
+        assertThat(text(".incidents")).contains(title);
+        assertThat(running.client().get("/incidents?limit=100").text())
+                .contains(title)
+                .doesNotContain("waiting does not accept");
+
+        CONTRACTS.write("waiting", "{ id: waiting, types: [waiting], versions: [1, 4] }");
+        reload();
+        open("/console");
+        assertThat(text("#overview")).contains("Events that waiting has rejected wait for a replay");
+    }
+
+    @Test
+    void timelineGivesTheReasonOfAClosedRejectionInThePastTense() {
+        declare("past", "1");
+        send("past", "right", 1, PAID);
+        send("past", "wrong", 1, RENAMED);
+        declare("past", "1, 4");
+        replay("past", "past", "1 of 2 events accepted");
+
+        openEvent("past", "right-0");
+
+        assertThat(text(".timeline"))
+                .containsSubsequence("past rejected it", "Schema version 4 was not accepted", "past accepted it")
+                .doesNotContain("To accept 4", "accepts only");
+    }
+
+    @Test
+    void rejectionsOfOneInputForOneConsumerAreOneOnTheEventsPage() {
+        declare("twice", "1");
+        send("twice", "right", 1, PAID);
+        send("twice", "wrong", 2, RENAMED);
+        declare("twice", "1, 4");
+        replay("twice", "twice", "1 of 3 events accepted");
+        replay("twice-paid", "twice", "1 of 3 events accepted");
+        openEvent("twice", "wrong-0");
+        dismiss("twice");
+        String dismissed = browser.getCurrentUrl();
+
+        send("twice", "wrong", 1, RENAMED, "missing-data-status");
+
+        browser.get(dismissed);
+        assertThat(browser.findElements(By.cssSelector("button.irreversible")))
+                .extracting(WebElement::getText)
+                .containsExactly("Dismiss for twice", "Dismiss for twice-paid");
+        assertThat(text("main")).startsWith("Rejected by twice").doesNotContain("will not be replayed");
+        assertThat(text(".timeline"))
+                .containsSubsequence("dismissed the rejection for twice", "twice rejected it again", "has reopened")
+                .containsOnlyOnce("reopened");
+
+        // Other content with the same id is another input, which the button must leave open.
+        send("twice", "wrong", 1, "\"other\": 1", "missing-data-status");
+        browser.get(dismissed);
+        dismiss("twice-paid");
+
+        assertThat(browser.findElements(By.cssSelector("button.irreversible")))
+                .extracting(WebElement::getText)
+                .containsExactlyInAnyOrder("Dismiss for twice", "Dismiss for twice", "Dismiss for twice-paid");
+        assertThat(text("main")).contains("will not be replayed for twice-paid.");
+        assertThat(text(".timeline")).containsOnlyOnce("dismissed the rejection for twice-paid");
+    }
+
+    /** Presses the first Dismiss button of a consumer on an event's page. */
+    private static void dismiss(String consumer) {
+        WebElement button = browser.findElement(By.xpath("//button[.='Dismiss for %s']".formatted(consumer)));
+        button.findElement(By.xpath("ancestor::form//input[@name='reason']")).sendKeys("a test");
+        button.click();
+        Browsers.awaitText(browser, "main", "The rejection is dismissed");
+    }
+
+    private static void replay(String consumer, String type, String result) {
+        openIncident(consumer, type);
+        browser.findElement(By.cssSelector("#forecast button")).click();
         Browsers.awaitText(browser, "main", result);
     }
 
@@ -248,6 +357,10 @@ class ChangedCauseBrowserTests {
 
     /** Sends events of version 4, whose ids are the prefix with a number. */
     private static void send(String type, String prefix, int count, String member) {
+        send(type, prefix, count, member, "schema-version-not-accepted");
+    }
+
+    private static void send(String type, String prefix, int count, String member, String reason) {
         String event = """
                 {"specversion": "1.0", "id": "%s-%d", "source": "urn:%s", "type": "%3$s",
                  "data": {"schemaVersion": 4, %4$s}}""";
@@ -258,7 +371,7 @@ class ChangedCauseBrowserTests {
             assertThat(running.client()
                             .post("/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch)
                             .text())
-                    .contains("schema-version-not-accepted");
+                    .contains(reason);
         }
     }
 

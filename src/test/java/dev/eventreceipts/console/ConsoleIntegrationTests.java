@@ -305,7 +305,7 @@ class ConsoleIntegrationTests {
         deploy(consumer, CONTRACT.formatted(consumer, consumer + ".*", 2) + "when: [/status=paid]");
         try (WebClient browser = browser()) {
             HtmlPage incident = open(browser, "/console")
-                    .getAnchorByText(consumer + " does not accept schema version 2")
+                    .getAnchorByText("Events that " + consumer + " has rejected wait for a replay")
                     .click();
             assertThat(texts(incident, ".tally li"))
                     .map(String::strip)

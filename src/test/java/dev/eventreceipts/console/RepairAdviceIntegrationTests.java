@@ -126,7 +126,7 @@ class RepairAdviceIntegrationTests {
     }
 
     @Test
-    void eachButtonOfARejectedContentConcernsOneRejection() throws IOException {
+    void eachButtonOfARejectedContentConcernsOneConsumer() throws IOException {
         declare("north", "both", READS);
         declare("south", "both", READS);
         String rejection = send("app", "both", "both", RENAMED).at("/rejection");
@@ -137,10 +137,7 @@ class RepairAdviceIntegrationTests {
         HtmlPage page = open("/console" + rejection);
 
         assertThat(texts(page, "button.irreversible"))
-                .containsExactlyInAnyOrder(
-                        "Dismiss for north (schema-version-not-accepted)",
-                        "Dismiss for north (missing-data-driverId)",
-                        "Dismiss for south");
+                .containsExactlyInAnyOrder("Dismiss for north", "Dismiss for south");
         HtmlPage replayed = page.<HtmlButton>getFirstByXPath("//button[.='Replay for south']")
                 .click();
         assertThat(replayed.asNormalizedText()).contains("south accepted it");

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -227,6 +228,13 @@ public record ConsumerContract(
      */
     public ContractPart partFor(ValidEvent event) {
         return partFor(event.type(), matchVersion(event).accepted());
+    }
+
+    /** Where this consumer reads a field in an event. */
+    public JsonPointer locate(Field field, ValidEvent event) {
+        return findVersion(event)
+                .map(version -> version.placeOf(field, event.json()))
+                .orElseGet(() -> field.placeIn(event.json()));
     }
 
     ContractPart partFor(String type, @Nullable AcceptedVersion version) {

@@ -1,6 +1,7 @@
 package dev.eventreceipts.operations.incident;
 
 import dev.eventreceipts.core.cloudevent.EventSummary;
+import dev.eventreceipts.core.contract.Field;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -27,6 +28,7 @@ public record Forecast(List<Prediction> predictions, boolean isSample) {
      * @param staysOpen whether the receiver, or the rejection's own consumer, would reject the input again
      * @param isFiltered whether every consumer would skip the input because of its {@code when} condition
      * @param reason why the input would be rejected; null if every consumer would accept or filter it
+     * @param absentFields the fields that the consumer reads, and that the event lacks
      */
     public record Prediction(
             UUID rejectionId,
@@ -35,7 +37,17 @@ public record Forecast(List<Prediction> predictions, boolean isSample) {
             boolean isFixed,
             boolean staysOpen,
             boolean isFiltered,
-            @Nullable String reason) {}
+            @Nullable String reason,
+            List<Field> absentFields) {
+
+        /** The names of the absent fields that have no default. */
+        public List<String> missingFields() {
+            return absentFields.stream()
+                    .filter(field -> field.defaultValue() == null)
+                    .map(Field::name)
+                    .toList();
+        }
+    }
 
     public int size() {
         return predictions.size();
@@ -64,6 +76,12 @@ public record Forecast(List<Prediction> predictions, boolean isSample) {
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
                 .forEach(each -> sorted.put(each.getKey(), each.getValue()));
         return sorted;
+    }
+
+    public long countLacking(String field) {
+        return predictions.stream()
+                .filter(each -> each.absentFields.stream().map(Field::name).anyMatch(field::equals))
+                .count();
     }
 
     public boolean hasFixed() {

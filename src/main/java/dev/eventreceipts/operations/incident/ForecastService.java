@@ -59,23 +59,46 @@ public class ForecastService {
     }
 
     /**
-     * Finds the reasons that have replaced the stored reason of an incident's rejections, the most frequent first.
-     * Returns none if the stored reason still applies to a rejection, or if a replay would close one.
+     * What has replaced the stored reason of all rejections of an incident.
+     *
+     * @param awaitsReplay whether a replay would close some of the rejections
+     * @param reasons why the others would stay open, the most frequent first
      */
-    List<String> findNewReasons(List<RejectionCause> causes, long count) {
+    record Change(boolean awaitsReplay, List<String> reasons) {
+
+        static final Change NONE = new Change(false, List.of());
+
+        boolean isNone() {
+            return equals(NONE);
+        }
+
+        /** The most frequent reason, if all rejections would stay open; otherwise null. */
+        @Nullable
+        String presentReason() {
+            return awaitsReplay || reasons.isEmpty() ? null : reasons.get(0);
+        }
+    }
+
+    /** Returns {@link Change#NONE} if the stored reason still applies to one of the incident's rejections. */
+    Change findChange(List<RejectionCause> causes, long count) {
         String stored = causes.get(0).reason();
-        Predicate<Prediction> hasNewReason = each -> each.staysOpen() && !stored.equals(each.reason());
+        Predicate<Prediction> hasChanged = each -> !each.staysOpen() || !stored.equals(each.reason());
         // One rejection usually settles the question, and saves drawing a sample.
         List<UUID> oldest =
                 rejectionQueries.findFirstOpen(causes.get(0)).stream().toList();
-        if (!examine(oldest, TIME_LIMIT_OF_CHECK, hasNewReason).predictions().stream()
-                .allMatch(hasNewReason)) {
-            return List.of();
+        if (!examine(oldest, TIME_LIMIT_OF_CHECK, hasChanged).predictions().stream()
+                .allMatch(hasChanged)) {
+            return Change.NONE;
         }
-        Forecast forecast = examine(sample(causes, count, null), TIME_LIMIT_OF_CHECK, hasNewReason);
-        return forecast.predictions().stream().allMatch(hasNewReason)
-                ? List.copyOf(forecast.reasons().keySet())
-                : List.of();
+        Forecast forecast = examine(sample(causes, count, null), TIME_LIMIT_OF_CHECK, hasChanged);
+        if (!forecast.predictions().stream().allMatch(hasChanged)) {
+            return Change.NONE;
+        }
+        List<Prediction> open =
+                forecast.predictions().stream().filter(Prediction::staysOpen).toList();
+        return new Change(
+                open.size() < forecast.size(),
+                List.copyOf(new Forecast(open, forecast.isSample()).reasons().keySet()));
     }
 
     /**
@@ -147,6 +170,7 @@ public class ForecastService {
                 run.isFixed(),
                 violation.isPresent(),
                 result.isFiltered(),
-                result.isAccepted() ? null : violation.map(Violation::code).orElseGet(result::summary));
+                result.isAccepted() ? null : violation.map(Violation::code).orElseGet(result::summary),
+                run.findAbsentFields());
     }
 }

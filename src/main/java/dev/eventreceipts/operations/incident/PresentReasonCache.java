@@ -4,6 +4,7 @@ import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.rejection.RejectionCause;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.operations.incident.ForecastService.Change;
 import dev.eventreceipts.support.host.Deadline;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,9 +16,9 @@ import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
 /**
- * Remembers the incidents whose events are all rejected for other reasons than the stored one by now. Reading events is
- * too slow for every check, so an incident is examined only at startup, after a contract has changed, and after some of
- * its rejections have closed.
+ * Remembers the incidents whose stored reason no longer applies to any of their events. Reading events is too slow for
+ * every check, so an incident is examined only at startup, after a contract has changed, and after some of its
+ * rejections have closed.
  */
 @Component
 class PresentReasonCache {
@@ -36,12 +37,12 @@ class PresentReasonCache {
     private volatile Map<String, Entry> byIncident = Map.of();
     private @Nullable Contracts lastActive;
 
-    /** The new reasons of an incident, and the contracts and the number of rejections for which they are valid. */
-    private record Entry(@Nullable Contracts contracts, long count, List<String> reasons) {
+    /** The change of an incident, and the contracts and the number of rejections for which it is valid. */
+    private record Entry(@Nullable Contracts contracts, long count, Change change) {
 
-        /** A further rejection proves that the stored reason applies, so it outdates only an entry with new reasons. */
+        /** A further rejection proves that the stored reason applies, so it outdates only an entry with a change. */
         boolean isValidFor(Contracts active, long presentCount) {
-            return active.equals(contracts) && (reasons.isEmpty() ? presentCount >= count : presentCount == count);
+            return active.equals(contracts) && (change.isNone() ? presentCount >= count : presentCount == count);
         }
     }
 
@@ -50,10 +51,10 @@ class PresentReasonCache {
         this.contracts = contracts;
     }
 
-    /** The reasons that have replaced an incident's stored reason, the most frequent first; usually none. */
-    List<String> find(String incident) {
+    /** What has replaced an incident's stored reason; usually nothing. */
+    Change find(String incident) {
         Entry entry = byIncident.get(incident);
-        return entry == null ? List.of() : entry.reasons;
+        return entry == null ? Change.NONE : entry.change;
     }
 
     /** @param incidents the causes of each {@link Incident#cause}, the most important incident first */
@@ -64,9 +65,9 @@ class PresentReasonCache {
         incidents.forEach((incident, causes) -> {
             long count = causes.stream().mapToLong(counts::get).sum();
             // A new incident has arisen since the last check, so under the contracts of that check or later ones.
-            Entry entry = byIncident.getOrDefault(incident, new Entry(lastActive, count, List.of()));
+            Entry entry = byIncident.getOrDefault(incident, new Entry(lastActive, count, Change.NONE));
             if (entry.isValidFor(active, count)) {
-                entry = new Entry(active, count, entry.reasons);
+                entry = new Entry(active, count, entry.change);
             } else if (updated.size() < MAX_INCIDENTS && !deadline.hasPassed()) {
                 entry = examine(causes, active, count);
             }
@@ -79,13 +80,13 @@ class PresentReasonCache {
     private Entry examine(List<RejectionCause> causes, Contracts active, long count) {
         Reason stored = Reason.fromCode(causes.get(0).reason());
         if (stored.isConflict() || stored.isTooLarge()) { // These never change.
-            return new Entry(active, count, List.of());
+            return new Entry(active, count, Change.NONE);
         }
         try {
-            return new Entry(active, count, forecasts.findNewReasons(causes, count));
+            return new Entry(active, count, forecasts.findChange(causes, count));
         } catch (RuntimeException | StackOverflowError e) { // No stored event may stop the check for incidents.
             log.debug("An incident keeps its stored reason, because its events could not be examined", e);
-            return new Entry(null, count, List.of());
+            return new Entry(null, count, Change.NONE);
         }
     }
 }

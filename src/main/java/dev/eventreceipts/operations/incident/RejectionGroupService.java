@@ -14,6 +14,7 @@ import dev.eventreceipts.core.rejection.RejectionQueries;
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.core.rejection.UnhandledTypePolicy;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.operations.incident.ForecastService.Change;
 import dev.eventreceipts.operations.replay.RejectionResolver;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.query.OffsetPaging;
@@ -176,8 +177,9 @@ public class RejectionGroupService implements IncidentDetector {
                 cause.producer(),
                 plain(cause.schemaVersion(), cause.producer()),
                 plain(cause.type(), cause.producer()));
-        List<String> reasons = presentReasons.find(incidentOf(cause));
-        String schemas = nameSchemas(reasons.isEmpty() ? cause : withReason(cause, reasons.get(0), cause.type()));
+        Change change = presentReasons.find(incidentOf(cause));
+        String presentReason = change.presentReason();
+        String schemas = nameSchemas(presentReason == null ? cause : withReason(cause, presentReason, cause.type()));
         boolean isTooLarge = cause.reason().equals(Reason.EVENT_TOO_LARGE.code());
         String types =
                 causes.size() == 1 ? "type " + Objects.toString(plain.type(), "(none)") : causes.size() + " types";
@@ -185,7 +187,7 @@ public class RejectionGroupService implements IncidentDetector {
                 isTooLarge ? IncidentKind.EVENTS_MISSING : IncidentKind.EVENTS_REJECTED,
                 Objects.toString(cause.consumer(), Objects.toString(cause.producer(), "")),
                 incidentOf(cause),
-                title(plain, reasons),
+                title(plain, change),
                 isTooLarge
                         ? "Raise event-receipts.max-event-size, and let the provider send the webhooks again."
                         : "Rejected events of %s so far: %s.%s".formatted(types, count, schemas),
@@ -248,9 +250,9 @@ public class RejectionGroupService implements IncidentDetector {
         return latest.byIncident.getOrDefault(incident.cause(), List.of());
     }
 
-    /** Whether an incident's events are rejected for other reasons by now than their stored one. */
+    /** Whether the stored reason no longer applies to any of an incident's events. */
     boolean hasNewReason(Incident incident) {
-        return !presentReasons.find(incident.cause()).isEmpty();
+        return !presentReasons.find(incident.cause()).isNone();
     }
 
     List<Group> findOf(Incident incident) {
@@ -294,12 +296,12 @@ public class RejectionGroupService implements IncidentDetector {
 
     /** The rejections with this cause and one of these resolutions; empty if there are none. */
     public Optional<Group> find(RejectionCause cause, Resolution... resolutions) {
-        List<String> reasons = presentReasons.find(incidentOf(cause));
-        String presentReason = reasons.isEmpty() ? null : reasons.get(0);
+        Change change = presentReasons.find(incidentOf(cause));
+        String presentReason = change.presentReason();
         return rejectionQueries
                 .countCause(cause, List.of(resolutions))
                 .map(found -> new Group(
-                        title(cause, reasons),
+                        title(cause, change),
                         fixedBy(Objects.requireNonNullElse(presentReason, cause.reason()), cause.producer()),
                         cause.consumer(),
                         cause.reason(),
@@ -316,16 +318,13 @@ public class RejectionGroupService implements IncidentDetector {
         return new RejectionCause(reason, cause.consumer(), cause.producer(), cause.schemaVersion(), type);
     }
 
-    /**
-     * The cause in a few words.
-     *
-     * @param newReasons those that have replaced the cause's reason, the most frequent first
-     */
-    private String title(RejectionCause cause, List<String> newReasons) {
-        if (!newReasons.isEmpty()) {
+    /** What is true of the cause's events now, in a few words. */
+    private String title(RejectionCause cause, Change change) {
+        String presentReason = change.presentReason();
+        if (presentReason != null) {
             String type = cause.sharesIncidentWithOtherTypes() ? null : cause.type();
-            return describeReason(withReason(cause, newReasons.get(0), type))
-                    + (newReasons.size() > 1 ? ", among other reasons" : "");
+            return describeReason(withReason(cause, presentReason, type))
+                    + (change.reasons().size() > 1 ? ", among other reasons" : "");
         }
         String fromProducer = cause.producer() == null ? "" : " from " + cause.producer();
         if (cause.consumer() == null
@@ -340,6 +339,13 @@ public class RejectionGroupService implements IncidentDetector {
                 return "%s subscribes to %s, but not from %s"
                         .formatted(subscriber.get().id(), cause.type(), cause.producer());
             }
+        }
+        if (change.awaitsReplay()) {
+            return "%s%s that %s has rejected wait for a replay"
+                    .formatted(
+                            change.reasons().isEmpty() ? "Events" : "Some events",
+                            fromProducer,
+                            Objects.toString(cause.consumer(), "the receiver"));
         }
         return describeReason(cause);
     }

@@ -67,12 +67,26 @@ public class DismissalService implements JobKind<RejectionFilter> {
      * @throws ProblemException with 404 if there is no such rejection, and with 409 if it is already closed
      */
     public Rejection dismiss(UUID id, String operator, String reason) {
+        return dismiss(id, List.of(), operator, reason);
+    }
+
+    /**
+     * Like {@link #dismiss(UUID, String, String)}, but dismisses further rejections in the same transaction.
+     *
+     * @param related other rejections of the same input for the same consumer; closed ones are skipped
+     */
+    public Rejection dismiss(UUID id, List<UUID> related, String operator, String reason) {
+        // Sorted, so that two operators who dismiss the same rejections lock them in the same order.
+        List<UUID> ids = Stream.concat(Stream.of(id), related.stream()).sorted().toList();
         boolean wasUnhandled =
                 rejections.findById(id).filter(Rejection::isUnhandled).isPresent();
         boolean wasOpen = database.inWriteTransaction(() -> {
-            boolean isDismissed = openRejections.dismiss(List.of(id)) > 0;
-            if (isDismissed) {
-                audit.add(operator, "dismiss", Replayer.path(id), reason, "dismissed");
+            boolean isDismissed = false;
+            for (UUID each : ids) {
+                if (openRejections.dismiss(List.of(each)) > 0) {
+                    audit.add(operator, "dismiss", Replayer.path(each), reason, "dismissed");
+                    isDismissed = true;
+                }
             }
             return isDismissed;
         });

@@ -4,7 +4,9 @@ import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
+import dev.eventreceipts.core.contract.Field;
 import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.ledger.LedgerQueries.Recording;
 import dev.eventreceipts.core.ledger.RecordingResult;
@@ -142,6 +144,22 @@ public final class DryRun {
 
     public Rejection rejection() {
         return rejection;
+    }
+
+    /** The fields that the rejection's consumer reads, and that the event's JSON data lacks, whatever its version. */
+    public List<Field> findAbsentFields() {
+        String consumer = rejection.consumer();
+        if (consumer == null || input.validEvents().size() != 1) {
+            return List.of();
+        }
+        Candidate.Valid candidate = input.validEvents().get(0);
+        ValidEvent event = candidate.event();
+        return candidate.contracts().find(consumer).stream()
+                .filter(contract -> !event.json().isMissingNode())
+                .flatMap(contract -> contract.partFor(event).reads().stream()
+                        .filter(field ->
+                                event.json().at(contract.locate(field, event)).isMissingNode()))
+                .toList();
     }
 
     /** Whether a replay would be rejected as an identity conflict: a known source and id with different content. */
