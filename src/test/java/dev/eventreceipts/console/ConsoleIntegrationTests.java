@@ -444,8 +444,8 @@ class ConsoleIntegrationTests {
             deploy(consumer, contract.formatted(consumer, ""));
             button((HtmlPage) incident.refresh(), "Replay 12 events").click();
         }
-        await().untilAsserted(
-                        () -> assertThat(receiver.get("/shop/incidents").text()).doesNotContain(title));
+        await().untilAsserted(() -> assertThat(receiver.get("/shop/incidents").text())
+                .doesNotContain(title, "Events that " + consumer + " has rejected"));
         assertThat(receiver.get("/shop/receipts?consumer=" + consumer).items()).hasSize(12);
     }
 
