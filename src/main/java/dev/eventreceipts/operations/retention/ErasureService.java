@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Service;
 import org.springframework.util.Assert;
-import org.springframework.util.StringUtils;
 
 /**
  * Previews, starts and finds erasures. Each erasure is a job, in whose steps {@link Eraser} searches one table after
@@ -115,7 +114,7 @@ public class ErasureService implements JobKind<Criterion> {
 
     /** Adds the job in the caller's transaction, if there is one, and returns its id. */
     public UUID start(Erasure.Scope scope, String operator, String reason) {
-        Assert.isTrue(StringUtils.hasLength(reason) && !OperatorTextValidator.isBlank(reason), "reason is required.");
+        Assert.isTrue(!OperatorTextValidator.isBlank(reason), "reason is required.");
         Criterion criterion = Criterion.from(scope);
         var request = new JobRequest<>(this, criterion, operator, criterion.redact(reason));
         return jobs.enqueue(request, 0, Job.MAX_RATE).id();

@@ -1,5 +1,6 @@
 package dev.eventreceipts.support.web;
 
+import org.jspecify.annotations.Nullable;
 import jakarta.servlet.http.HttpServletRequest;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
@@ -30,8 +31,8 @@ public class OperatorTextValidator extends RequestBodyAdviceAdapter {
             Pattern.compile("[\\p{Z}\\p{Cc}\\p{Cf}\\p{M}\\u115F\\u1160\\u2800\\u3164\\uFFA0]*+");
 
     /** Whether a reason shows nothing to its reader. {@link String#isBlank} misses no-break and zero-width spaces. */
-    public static boolean isBlank(String reason) {
-        return INVISIBLE.matcher(reason).matches();
+    public static boolean isBlank(@Nullable String reason) {
+        return reason == null || INVISIBLE.matcher(reason).matches();
     }
 
     @Override
