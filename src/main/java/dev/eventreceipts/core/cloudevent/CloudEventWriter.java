@@ -1,60 +1,41 @@
 package dev.eventreceipts.core.cloudevent;
 
 import io.cloudevents.CloudEvent;
-import io.cloudevents.CloudEventData;
 import io.cloudevents.core.builder.CloudEventBuilder;
 import io.cloudevents.http.HttpMessageFactory;
+import io.cloudevents.http.impl.HttpMessageWriter;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
-import tools.jackson.databind.util.RawValue;
 
-/** Serializes events. Reading the result gives the same event with the same {@linkplain Ids#contentId id}. */
+/**
+ * Serializes events with the CloudEvents SDK. Reading the result gives the same event with the same
+ * {@linkplain Ids#contentId id}.
+ */
 public final class CloudEventWriter {
 
     public static final String MEDIA_TYPE = "application/cloudevents+json";
-
-    /** The standard attributes, in the order in which they are written. */
-    private static final List<String> ATTRIBUTES =
-            List.of("specversion", "id", "source", "type", "datacontenttype", "dataschema", "subject", "time");
 
     private CloudEventWriter() {}
 
     /** The event as one line of JSON, without a line break at the end. */
     public static byte[] toJson(ValidEvent event) {
-        return toJson(withTimeAsText(event).build(), !event.json().isMissingNode());
-    }
-
-    /**
-     * Writes an event of the SDK, which need not be valid. The SDK's own JSON format is not used, because it needs
-     * Jackson 2.
-     *
-     * @param isDataJson if not, the data becomes {@code data_base64}, whatever its media type
-     */
-    public static byte[] toJson(CloudEvent event, boolean isDataJson) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        ATTRIBUTES.stream()
-                .filter(event.getAttributeNames()::contains)
-                .forEach(name -> json.putPOJO(name, event.getAttribute(name)));
-        event.getExtensionNames().forEach(name -> json.putPOJO(name, event.getExtension(name)));
-        CloudEventData data = event.getData();
-        if (data != null && isDataJson) {
-            json.putRawValue("data", toRawValue(data.toBytes()));
-        } else if (data != null) {
-            json.put("data_base64", data.toBytes());
-        }
-        return JsonMapper.shared().writeValueAsBytes(json);
+        return toDelivery(event, null).body();
     }
 
     /** A delivery that carries the event in structured mode. */
     public static Delivery toDelivery(ValidEvent event, @Nullable String producer) {
-        return Delivery.structured(producer, toJson(event));
+        return toDelivery(event, producer, !event.json().isMissingNode());
+    }
+
+    private static Delivery toDelivery(ValidEvent event, @Nullable String producer, boolean isDataJson) {
+        CloudEvent written = withTimeAsText(event, UnaryOperator.identity()).build();
+        return write(producer, writer -> writer.writeStructured(written, new JsonEventFormat(isDataJson)));
     }
 
     /**
@@ -63,12 +44,9 @@ public final class CloudEventWriter {
      * in Base64.
      */
     public static Delivery toReadableDelivery(ValidEvent event, @Nullable String producer) {
-        byte[] json = toJson(event);
-        boolean isReadable = StrictJson.parseCloudEvent(json) != null;
-        return Delivery.structured(
-                        producer,
-                        isReadable ? json : toJson(withTimeAsText(event).build(), false))
-                .withRecord(null, event.recordKey());
+        Delivery delivery = toDelivery(event, producer);
+        boolean isReadable = StrictJson.parseCloudEvent(delivery.body()) != null;
+        return (isReadable ? delivery : toDelivery(event, producer, false)).withRecord(null, event.recordKey());
     }
 
     /**
@@ -84,48 +62,63 @@ public final class CloudEventWriter {
      * A request that carries the event in binary mode, its data as received. Check {@link #needsStructuredMode} first.
      */
     public static Delivery toBinaryDelivery(ValidEvent event) {
-        List<Header> headers = new ArrayList<>();
-        // the SDK does not percent-encode values, which HTTP binding 1.0.2 section 3.1.3.2 requires
-        writeHeaders(
-                event,
-                (name, value) -> headers.add(
-                        name.startsWith("ce-")
-                                ? Header.encode(name, value.getBytes(StandardCharsets.UTF_8))
-                                : new Header(name, value)));
-        return new Delivery(null, headers, event.data() == null ? new byte[0] : event.data());
+        return write(null, writer -> writer.writeBinary(toHttpEvent(event)));
     }
 
-    /** Calls the consumer with the name and the unencoded value of each header in binary mode. */
-    public static void writeHeaders(ValidEvent event, BiConsumer<String, String> headers) {
-        CloudEventBuilder builder = withTimeAsText(event);
-        if (event.datacontenttype() == null && !event.json().isMissingNode()) {
-            builder.withDataContentType("application/json");
-        }
-        HttpMessageFactory.createWriter(headers, body -> {}).writeBinary(builder.build());
+    /** Like {@link #toBinaryDelivery}, but without the percent-encoding that only HTTP needs. */
+    public static Delivery toUnencodedDelivery(ValidEvent event) {
+        return write(null, writer -> writer.writeBinary(forBinaryMode(event, UnaryOperator.identity())));
+    }
+
+    /**
+     * The event for the SDK's writers of binary mode over HTTP. Its attributes are percent-encoded already, because the
+     * SDK omits that (HTTP binding 1.0.2 section 3.1.3.2).
+     */
+    public static CloudEvent toHttpEvent(ValidEvent event) {
+        return forBinaryMode(event, Header::encodeValue);
     }
 
     /** The event as the CloudEvents SDK's type, with the time of {@link ValidEvent#parseTime}. */
     public static CloudEvent toSdkEvent(ValidEvent event) {
-        return withoutTime(event).withTime(event.parseTime()).build();
+        return withoutTime(event, UnaryOperator.identity())
+                .withTime(event.parseTime())
+                .build();
+    }
+
+    private static Delivery write(@Nullable String producer, Consumer<HttpMessageWriter> mode) {
+        List<Header> headers = new ArrayList<>();
+        AtomicReference<byte[]> body = new AtomicReference<>();
+        mode.accept(HttpMessageFactory.createWriter((name, value) -> headers.add(new Header(name, value)), body::set));
+        return new Delivery(producer, headers, Objects.requireNonNull(body.get()));
+    }
+
+    /** Missing data becomes empty, because the SDK's message converter fails on an event without data. */
+    private static CloudEvent forBinaryMode(ValidEvent event, UnaryOperator<String> encode) {
+        CloudEventBuilder builder = withTimeAsText(event, encode);
+        if (event.datacontenttype() == null && !event.json().isMissingNode()) {
+            builder.withDataContentType("application/json");
+        }
+        return (event.data() == null ? builder.withData(new byte[0]) : builder).build();
     }
 
     /**
      * Creates an SDK builder that keeps the event's {@code time} exactly as it was received. The time is passed as an
      * extension, because the SDK would reformat the standard attribute.
      */
-    private static CloudEventBuilder withTimeAsText(ValidEvent event) {
-        return event.time() == null ? withoutTime(event) : withoutTime(event).withExtension("time", event.time());
+    private static CloudEventBuilder withTimeAsText(ValidEvent event, UnaryOperator<String> encode) {
+        CloudEventBuilder builder = withoutTime(event, encode);
+        return event.time() == null ? builder : builder.withExtension("time", event.time());
     }
 
-    private static CloudEventBuilder withoutTime(ValidEvent event) {
+    private static CloudEventBuilder withoutTime(ValidEvent event, UnaryOperator<String> encode) {
         CloudEventBuilder builder = CloudEventBuilder.v1()
-                .withId(event.id())
-                .withSource(URI.create(event.source()))
-                .withType(event.type())
-                .withSubject(event.subject())
+                .withId(encode.apply(event.id()))
+                .withSource(URI.create(encode.apply(event.source())))
+                .withType(encode.apply(event.type()))
+                .withSubject(event.subject() == null ? null : encode.apply(event.subject()))
                 .withDataContentType(event.datacontenttype());
         if (event.dataschema() != null) {
-            builder.withDataSchema(URI.create(event.dataschema()));
+            builder.withDataSchema(URI.create(encode.apply(event.dataschema())));
         }
 
         event.extensions().forEach((name, value) -> {
@@ -134,18 +127,9 @@ public final class CloudEventWriter {
             } else if (value instanceof Boolean flag) {
                 builder.withExtension(name, flag);
             } else {
-                builder.withExtension(name, value.toString());
+                builder.withExtension(name, encode.apply(value.toString()));
             }
         });
         return event.data() == null ? builder : builder.withData(event.data());
-    }
-
-    /**
-     * Wraps JSON data so that Jackson writes it as received, but on one line. Replacing line breaks with spaces is
-     * safe, because JSON allows them only as white space.
-     */
-    private static RawValue toRawValue(byte[] json) {
-        return new RawValue(
-                new String(json, StandardCharsets.UTF_8).replace('\n', ' ').replace('\r', ' '));
     }
 }

@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.cloudevent;
 
 import io.swagger.v3.oas.annotations.media.Schema;
+import java.nio.charset.StandardCharsets;
 
 /** One header line of a request, exactly as received. */
 @Schema(name = "DeliveryHeader")
@@ -19,5 +20,10 @@ public record Header(String name, String value) {
             }
         }
         return new Header(name, encoded.toString());
+    }
+
+    /** Like {@link #encode}, for a value that is text. */
+    public static String encodeValue(String value) {
+        return encode("", value.getBytes(StandardCharsets.UTF_8)).value();
     }
 }

@@ -1,16 +1,12 @@
 package dev.eventreceipts.operations.search;
 
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
-import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
-import io.cloudevents.CloudEvent;
-import io.cloudevents.core.builder.CloudEventBuilder;
-import io.cloudevents.spring.mvc.CloudEventHttpMessageConverter;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
@@ -56,15 +52,15 @@ class EventDownloadController {
                 recorded.dataRemoved(),
                 "Retention or an erasure has removed this event's data. Only its receipt remains.");
         ValidEvent event = recorded.toValidEvent();
-        Delivery binary = CloudEventWriter.toBinaryDelivery(event);
-        if (!fitsBinaryMode(event.datacontenttype()) || sizeOf(binary.headers()) > MAX_HEADER_BYTES) {
+        List<Header> headers = CloudEventWriter.toBinaryDelivery(event).headers();
+        if (!fitsBinaryMode(event.datacontenttype()) || sizeOf(headers) > MAX_HEADER_BYTES) {
             return attachment(id + ".json")
                     .contentType(MediaType.valueOf(CloudEventWriter.MEDIA_TYPE))
                     .body(CloudEventWriter.toReadableDelivery(event, null).body());
         }
         return attachment(id + (event.json().isMissingNode() ? ".bin" : ".json"))
                 .contentType(MediaType.APPLICATION_OCTET_STREAM) // The event's own media type replaces this one.
-                .body(toEncodedEvent(binary));
+                .body(CloudEventWriter.toHttpEvent(event));
     }
 
     /**
@@ -92,22 +88,5 @@ class EventDownloadController {
         return headers.stream()
                 .mapToInt(header -> (header.name() + ": " + header.value() + "\r\n").length())
                 .sum();
-    }
-
-    /**
-     * Builds the event for {@link CloudEventHttpMessageConverter} from finished headers. By itself, that converter
-     * would not percent-encode values, would reformat the time, and would fail on an event without data.
-     */
-    private static CloudEvent toEncodedEvent(Delivery binary) {
-        CloudEventBuilder builder = CloudEventBuilder.v1().withData(binary.body());
-        for (Header header : binary.headers()) {
-            switch (header.name()) {
-                case "ce-specversion" -> {}
-                case "ce-time" -> builder.withExtension("time", header.value());
-                case "Content-Type" -> builder.withDataContentType(header.value());
-                default -> builder.withContextAttribute(header.name().substring("ce-".length()), header.value());
-            }
-        }
-        return builder.build();
     }
 }

@@ -1,6 +1,7 @@
 package dev.eventreceipts.outbound.sender;
 
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
+import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
@@ -95,7 +96,10 @@ final class TopicSender implements Sender {
         OutboxMessage message = batch.single().message();
         EventSpan span = batch.single().span();
         var record = EventAdapter.write(
-                target, message, contracts.freshIfAvailable(), event -> toRecord(recordKeyOf(message, event), event));
+                target,
+                message,
+                contracts.freshIfAvailable(),
+                event -> toRecord(target.topic(), recordKeyOf(message, event), event));
         span.handOver("send", Kind.PRODUCER)
                 .forEach((name, value) -> record.headers().add(name, utf8(value)));
         if (message.overtaken()) {
@@ -136,16 +140,16 @@ final class TopicSender implements Sender {
         return key.equals(received) ? event.recordKey() : utf8(key);
     }
 
-    private ProducerRecord<byte[], byte[]> toRecord(byte @Nullable [] key, ValidEvent event) {
-        if (CloudEventWriter.needsStructuredMode(event.datacontenttype())) {
-            var record = new ProducerRecord<>(target.topic(), key, CloudEventWriter.toJson(event));
-            record.headers().add("content-type", utf8(CloudEventWriter.MEDIA_TYPE));
-            return record;
+    static ProducerRecord<byte[], byte[]> toRecord(String topic, byte @Nullable [] key, ValidEvent event) {
+        Delivery message = CloudEventWriter.needsStructuredMode(event.datacontenttype())
+                ? CloudEventWriter.toDelivery(event, null)
+                : CloudEventWriter.toUnencodedDelivery(event);
+        boolean hasValue = event.data() != null || message.body().length > 0;
+        var record = new ProducerRecord<>(topic, key, hasValue ? message.body() : null);
+        // The Kafka binding differs from the SDK's HTTP messages only in the names of the headers.
+        for (Header header : message.headers()) {
+            record.headers().add(header.name().toLowerCase(Locale.ROOT).replace("ce-", "ce_"), utf8(header.value()));
         }
-        var record = new ProducerRecord<>(target.topic(), key, event.data());
-        CloudEventWriter.writeHeaders(event, (name, value) -> {
-            record.headers().add(name.toLowerCase(Locale.ROOT).replace("ce-", "ce_"), utf8(value));
-        });
         return record;
     }
 

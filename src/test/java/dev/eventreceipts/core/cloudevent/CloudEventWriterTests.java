@@ -76,7 +76,7 @@ class CloudEventWriterTests {
                 .withData(mediaType, new byte[] {'{', '}'})
                 .build();
 
-        assertThat(StrictJson.parse(CloudEventWriter.toJson(event, isJson)))
+        assertThat(StrictJson.parse(new JsonEventFormat(isJson).serialize(event)))
                 .isEqualTo(StrictJson.parse(new JsonFormat().serialize(event)));
     }
 
