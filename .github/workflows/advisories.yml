@@ -21,7 +21,7 @@ jobs:
           java-version: 17
           cache: maven
       - name: Write the program's SBOM
-        run: ./mvnw -B -ntp -Prelease generate-resources
+        run: ./mvnw -B -ntp -Pprogram generate-resources
       - uses: google/osv-scanner-action/osv-scanner-action@v2.3.8
         with:
           scan-args: --lockfile=target/classes/META-INF/sbom/application.cdx.json
