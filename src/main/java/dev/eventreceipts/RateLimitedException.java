@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After five such calls in a row, an instance only probes from time to time whether the other system accepts calls
  * again. If the method takes lists, all events of the call wait, and are then passed to the method one by one.
+ *
+ * <p>Single calls are expensive at a bulk API that limits whole calls. For such an API, pace the calls in your own
+ * code, so that all instances together stay below the limit.
  */
 public class RateLimitedException extends RetryLaterException {
 

@@ -25,6 +25,18 @@ import java.lang.annotation.Target;
  * rejected event is replayed after a corrected listener has been deployed. Use {@link At} to specify where a component
  * is found.
  *
+ * <p>A Lombok class or a Kotlin data class works too. A JavaBean's property is optional if it is an {@code Optional},
+ * has a runtime annotation named {@code Nullable}, or has an initial value other than 0, false or null. If the class
+ * marks some properties with {@code @NotNull}, {@code @NotBlank}, {@code @NotEmpty} or
+ * {@code @JsonProperty(required = true)}, only those are required. A class is your own if it lies in or below the
+ * package of your {@code @SpringBootApplication} or of the listener. Any other JavaBean has only optional properties.
+ *
+ * <p>An optional number needs a wrapper type, as in {@code @Nullable Integer}. If an optional field is absent, but an
+ * unread member beside it differs only in case, {@code _} or {@code -}, the event is rejected, because that member is
+ * probably the field under another spelling. For names such as .NET's {@code OrderId}, annotate each record with
+ * {@code @JsonNaming(UpperCamelCaseStrategy.class)}. Do not set {@code accept-case-insensitive-properties} instead,
+ * because the receiver's keys and its comparison of retries ignore that setting.
+ *
  * <p><b>Methods with the same {@link #id} are one consumer</b>, with one receipt for each event and one ordering key.
  * Add a method for each further schema version or event type:
  *
@@ -53,6 +65,10 @@ import java.lang.annotation.Target;
  * happen exactly once. Any exception rolls that transaction back. The event is then retried, unless the exception is a
  * {@link NonRetryableEventException} or is listed in {@link #noRetryFor}. Each event has a transaction of its own,
  * unless the method takes {@linkplain #batchSize lists}.
+ *
+ * <p>Spring's caches follow that transaction if you use the cache annotations, or call {@code CacheManager.getCache} in
+ * it. An eviction happens at once, and again after the commit. A put evicts the old value at once, and stores the new
+ * one after the commit.
  *
  * <p>A method that calls a slow system can opt out with {@code @Transactional(propagation = NOT_SUPPORTED)}. It then
  * runs without a transaction, and the event is marked as delivered afterwards, so <b>it is handled at least once</b>.
@@ -121,6 +137,9 @@ public @interface WebhookListener {
      * <p>An event with an undeclared {@code dataschema} is rejected, unless it names its version. If the producer's
      * URIs do not identify versions, write {@code *}.
      *
+     * <p>If the event's type names a version, as in {@code storage.object.v1.finalized}, an undeclared URI is not
+     * treated as an unknown version.
+     *
      * @return an absolute URI, or {@code *} for any; empty to declare none
      */
     String dataschema() default "";
@@ -136,6 +155,14 @@ public @interface WebhookListener {
      * which then counts as null: {@code /metadata/app?=shop} filters such an event, and {@code /coupon?!=FREE} lets it
      * pass. {@code =*} and {@code !=*} only test whether a value is present. A null filters the event, unless it is a
      * required top-level component of the method's record: that needs a {@code ?} too, or the event is rejected.
+     *
+     * <p>Typical values that need a {@code ?} are the keys of Stripe's {@code metadata} and
+     * {@code previous_attributes}, and GitHub's {@code /workflow_run/conclusion}, which is null until the run has
+     * completed. Protobuf's JSON omits defaults such as false and 0, so compare with another value, as in
+     * {@code /test?!=true}.
+     *
+     * <p>A number counts by its value, so {@code 1.50} equals {@code 1.5}. Everything below a null or beyond the end of
+     * a list counts as null. An object or an empty list counts as absent.
      *
      * <p>A condition cannot search a list. Comparing a list that has items rejects the event even with a {@code ?}, and
      * a pointer cannot have the step {@code *}. Test the items in the method instead.
@@ -234,6 +261,9 @@ public @interface WebhookListener {
      * Makes an event failed if the method throws or times out, and this many attempts have then failed. An attempt that
      * ends in a {@link RetryLaterException} does not count. One that was lost in a crash counts, but never makes the
      * event failed.
+     *
+     * <p>Each start and each stop of an instance retries the failing events at once, and so costs each of them an
+     * attempt. Allow for that if you deploy often.
      *
      * @return a number from 1 to 1000000; empty for no limit
      */
