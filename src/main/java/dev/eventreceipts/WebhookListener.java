@@ -27,9 +27,9 @@ import java.lang.annotation.Target;
  *
  * <p>A Lombok class or a Kotlin data class works too. A JavaBean's property is optional if it is an {@code Optional},
  * has a runtime annotation named {@code Nullable}, or has an initial value other than 0, false or null. If the class
- * marks some properties with {@code @NotNull}, {@code @NotBlank}, {@code @NotEmpty} or
- * {@code @JsonProperty(required = true)}, only those are required. A class is your own if it lies in or below the
- * package of your {@code @SpringBootApplication} or of the listener. Any other JavaBean has only optional properties.
+ * marks some properties with {@code @NotNull}, {@code @NotBlank}, {@code @NotEmpty} or {@code @JsonProperty(required =
+ * true)}, only those are required. A class is your own if it lies in or below the package of your
+ * {@code @SpringBootApplication} or of the listener. Any other JavaBean has only optional properties.
  *
  * <p>An optional number needs a wrapper type, as in {@code @Nullable Integer}. If an optional field is absent, but an
  * unread member beside it differs only in case, {@code _} or {@code -}, the event is rejected, because that member is
