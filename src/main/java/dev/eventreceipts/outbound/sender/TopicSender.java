@@ -99,7 +99,7 @@ final class TopicSender implements Sender {
                 target,
                 message,
                 contracts.freshIfAvailable(),
-                event -> toRecord(target.topic(), recordKeyOf(message, event), event));
+                event -> toRecord(Objects.requireNonNull(target.topic()), recordKeyOf(message, event), event));
         span.handOver("send", Kind.PRODUCER)
                 .forEach((name, value) -> record.headers().add(name, utf8(value)));
         if (message.overtaken()) {
