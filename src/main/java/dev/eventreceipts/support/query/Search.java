@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.hibernate.query.criteria.HibernateCriteriaBuilder;
 import org.hibernate.query.criteria.JpaCriteriaQuery;
@@ -276,25 +277,35 @@ public final class Search<T> {
         return timeAttribute == null ? Sort.by(direction, "id") : Sort.by(direction, timeAttribute, "id");
     }
 
+    /**
+     * The same order, but with nulls at the end at which no index has them. No row has such a null. If a condition is
+     * expensive, PostgreSQL would otherwise look for a list of ids along the whole index on the time, to save a sort.
+     */
+    private Sort sortWithoutIndex() {
+        return Sort.by(sort().map(order -> order.isAscending() ? order.nullsFirst() : order.nullsLast())
+                .toList());
+    }
+
     /** Loads the first rows of a slice that meet a condition. */
     private List<T> loadFrom(Slice slice, Specification<T> condition, int limit) {
         Specification<T> byKey = slice.ids() != null ? Conditions.idIn(slice.ids()) : keys;
         if (byKey != null) {
-            return load(byKey.and(withoutIndex(condition)), limit);
+            return load(byKey.and(withoutIndex(condition)), sortWithoutIndex(), limit);
         }
         Specification<T> inRange =
                 slice.end() == null ? condition : condition.and(isBeyond(slice.end(), direction.isDescending()));
-        return isFiltered ? searchRepository.withCustomPlans(() -> load(inRange, limit)) : load(inRange, limit);
+        Supplier<List<T>> rows = () -> load(inRange, sort(), limit);
+        return isFiltered ? searchRepository.withCustomPlans(rows) : rows.get();
     }
 
     /** The limit is a literal, because a generic plan would assume that a parameter asks for a tenth of the table. */
-    private List<T> load(Specification<T> condition, int limit) {
+    private List<T> load(Specification<T> condition, Sort sort, int limit) {
         Specification<T> limited = (row, query, criteria) -> {
             ((JpaCriteriaQuery<?>) query).fetch(((HibernateCriteriaBuilder) criteria).literal(limit));
             return condition.toPredicate(row, query, criteria);
         };
         return searchRepository.findBy(
-                limited, query -> query.sortBy(sort()).project(associations).all());
+                limited, query -> query.sortBy(sort).project(associations).all());
     }
 
     private boolean canMeasure(Slice slice) {
@@ -305,7 +316,7 @@ public final class Search<T> {
     private List<T> loadIfSmall(Position start, int limit) {
         Specification<T> following = filter.and(isAfter(start));
         var size = new SizeCheck(Objects.requireNonNull(timeAttribute), direction, largeAttributes);
-        return load(following.and(size.areSmallerThan(MAX_PAGE_LENGTH, following, limit)), limit);
+        return load(following.and(size.areSmallerThan(MAX_PAGE_LENGTH, following, limit)), sort(), limit);
     }
 
     /**
