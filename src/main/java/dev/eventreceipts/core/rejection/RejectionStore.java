@@ -110,6 +110,9 @@ public class RejectionStore {
                     as written (id, seen, tombstone)
                 where tombstone in (%s))""";
 
+    /** {@link #TAKE_BACK} for one row. H2 would repeat that statement's subquery for each written row. */
+    private static final String TAKE_BACK_ROW = "delete from event_receipts_rejection where id = :id and seen = :seen";
+
     private static final String SELECT_IDS = "select id from event_receipts_rejection stored where id = any(?)";
 
     private static final String SELECT_UNRESOLVED =
@@ -226,14 +229,21 @@ public class RejectionStore {
         String select = tombstoneFinder.selectTombstones();
         Pipeline.Result<List<UUID>> found =
                 pipeline.query(select, arrays, (row, number) -> row.getObject(1, UUID.class));
-        pipeline.update(TAKE_BACK.formatted(select), arrays);
-        return () -> {
+        Supplier<Set<UUID>> erased = () -> {
             Set<UUID> tombstones = Set.copyOf(found.get());
             return IntStream.range(0, ids.size())
                     .filter(i -> tombstones.contains(tombstoneIds.get(i)))
                     .mapToObj(ids::get)
                     .collect(Collectors.toSet());
         };
+        if (database.dialect().sendsStatementsTogether()) {
+            pipeline.update(TAKE_BACK.formatted(select), arrays);
+        } else {
+            for (UUID id : erased.get()) {
+                pipeline.update(TAKE_BACK_ROW, Map.<String, Object>of("id", id, "seen", counts.getOrDefault(id, 0L)));
+            }
+        }
+        return erased;
     }
 
     /** Returns a single part, unless the inputs exceed {@link #MAX_BYTES_OF_UPSERT}. */

@@ -84,29 +84,26 @@ class LedgerIntegrationTests {
 
     @Nested
     @OnH2
-    class OnH2Tests extends LedgerBehaviour {}
+    class OnH2Tests extends LedgerBehaviour {
+
+        /** H2 would repeat the subquery of that deletion for each row, so that a large batch would time out. */
+        @Test
+        void rejectionsThatAreNotErasedNeedNoDeletion(@ReceiverBean DataSource dataSource) {
+            var group = List.of(rejected(id + "a", "paid"), rejected(id + "b", "paid"));
+
+            List<RecordingResult> results =
+                    recorder(counting(dataSource), clock.instant()).recordDeliveries(group);
+
+            assertThat(results).map(this::rejection).hasSize(2);
+            assertThat(prepared)
+                    .anyMatch(sql -> sql.contains("event_receipts_tombstone"))
+                    .noneMatch(sql -> sql.startsWith("delete"));
+        }
+    }
 
     @Nested
     @OnPostgres
     class OnPostgresTests extends LedgerBehaviour {
-
-        @ReceiverBean
-        private Database database;
-
-        @ReceiverBean
-        private ReceiptTable receiptTable;
-
-        @ReceiverBean
-        private RejectionStore rejectionStore;
-
-        @ReceiverBean
-        private TrafficCounter trafficCounter;
-
-        @ReceiverBean
-        private DatabaseClock clock;
-
-        private final AtomicInteger statements = new AtomicInteger();
-        private final List<String> prepared = new ArrayList<>();
 
         @Test
         void eventsWithoutAConsumerAreLookedUpByOneStatement(@ReceiverBean DataSource dataSource) {
@@ -288,32 +285,6 @@ class LedgerIntegrationTests {
             }
         }
 
-        private GroupRecorder recorder(SqlWriter writer, Instant now) {
-            return new GroupRecorder(writer, now, receiptTable, rejectionStore, trafficCounter);
-        }
-
-        /** Outside a transaction, each statement takes a connection. */
-        private SqlWriter counting(DataSource dataSource) {
-            return new SqlWriter(
-                    database.dialect(),
-                    new DelegatingDataSource(dataSource) {
-                        @Override
-                        public Connection getConnection() throws SQLException {
-                            statements.incrementAndGet();
-                            var connection = new ProxyFactory();
-                            connection.addInterface(Connection.class);
-                            connection.addAdvice((MethodBeforeAdvice) (method, arguments, target) -> {
-                                if (method.getName().equals("prepareStatement")) {
-                                    prepared.add(String.valueOf(arguments[0]));
-                                }
-                            });
-                            connection.setTarget(super.getConnection());
-                            return (Connection) connection.getProxy();
-                        }
-                    },
-                    Database.MAX_IDLE_TIME);
-        }
-
         /** Hides the real table from this connection. */
         private static String copyOf(String table) {
             return "create temporary table event_receipts_%1$s (like event_receipts_%1$s including all);"
@@ -351,6 +322,23 @@ class LedgerIntegrationTests {
         @ReceiverBean
         JdbcClient jdbc;
 
+        @ReceiverBean
+        Database database;
+
+        @ReceiverBean
+        ReceiptTable receiptTable;
+
+        @ReceiverBean
+        RejectionStore rejectionStore;
+
+        @ReceiverBean
+        TrafficCounter trafficCounter;
+
+        @ReceiverBean
+        DatabaseClock clock;
+
+        final AtomicInteger statements = new AtomicInteger();
+        final List<String> prepared = new ArrayList<>();
         final String id = ReceiverClient.newId();
 
         @Test
@@ -795,6 +783,32 @@ class LedgerIntegrationTests {
                             DeliveryState.CONTRACT_UPDATE_REQUIRED);
             assertThat(receipt(results.get(0)).duplicates()).isZero();
             assertThat(results.get(2).rejections().get(0).rejectionId()).isNull();
+        }
+
+        GroupRecorder recorder(SqlWriter writer, Instant now) {
+            return new GroupRecorder(writer, now, receiptTable, rejectionStore, trafficCounter);
+        }
+
+        /** Outside a transaction, each statement takes a connection. */
+        SqlWriter counting(DataSource dataSource) {
+            return new SqlWriter(
+                    database.dialect(),
+                    new DelegatingDataSource(dataSource) {
+                        @Override
+                        public Connection getConnection() throws SQLException {
+                            statements.incrementAndGet();
+                            var connection = new ProxyFactory();
+                            connection.addInterface(Connection.class);
+                            connection.addAdvice((MethodBeforeAdvice) (method, arguments, target) -> {
+                                if (method.getName().equals("prepareStatement")) {
+                                    prepared.add(String.valueOf(arguments[0]));
+                                }
+                            });
+                            connection.setTarget(super.getConnection());
+                            return (Connection) connection.getProxy();
+                        }
+                    },
+                    Database.MAX_IDLE_TIME);
         }
 
         RecordingResult recordInvalid(Delivery delivery, ReadResult.Invalid invalid) {
