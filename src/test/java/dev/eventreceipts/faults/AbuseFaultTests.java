@@ -256,7 +256,8 @@ class AbuseFaultTests {
     void manyLargeBodiesFitIntoLittleMemory() throws Exception {
         String start = """
                 {"schemaVersion":1,"orderId":"order-104","status":"paid","n":[""";
-        String data = start + "12,".repeat((LIMIT - start.length() - 3) / 3) + "1]}";
+        String item = "1234567890,"; // With shorter ones, the event would have more tokens than it may.
+        String data = start + item.repeat((LIMIT - start.length() - 3) / item.length()) + "1]}";
         String largest = data + " ".repeat(LIMIT - data.length());
         try (PackagedReceiver receiver = startWithLittleMemory()) {
             Together.times(200, thread -> {
