@@ -52,7 +52,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.test.util.ReflectionTestUtils;
 
 /** After an erasure, a dump of the database does not contain the erased texts, and a retry is a duplicate. */
@@ -195,16 +194,12 @@ class ErasureIntegrationTests {
 
         /** Runs {@code first} in a transaction, which commits only when {@code second} waits for one of its locks. */
         private <T> T whileCommitWaits(Runnable first, Supplier<T> second) {
-            var observer = new JdbcTemplate(new DriverManagerDataSource(database, "postgres", "postgres"));
-            String waiting = """
-                    select 1 from pg_stat_activity where datname = current_database() and wait_event_type = 'Lock'""";
             return running.bean(Database.class)
                     .inWriteTransaction(() -> {
                         first.run();
                         CompletableFuture<T> result = CompletableFuture.supplyAsync(second);
                         await().pollInterval(Duration.ofMillis(10))
-                                .until(() -> result.isCompletedExceptionally()
-                                        || !observer.queryForList(waiting).isEmpty());
+                                .until(() -> result.isCompletedExceptionally() || PostgresServer.hasLockWait(database));
                         return result;
                     })
                     .join();
