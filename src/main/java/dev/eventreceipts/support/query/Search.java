@@ -1,7 +1,9 @@
 package dev.eventreceipts.support.query;
 
 import dev.eventreceipts.support.host.Deadline;
+import jakarta.persistence.criteria.Expression;
 import jakarta.persistence.criteria.Path;
+import jakarta.persistence.criteria.Subquery;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -278,19 +280,26 @@ public final class Search<T> {
     }
 
     /**
-     * The same order, but with nulls at the end at which no index has them. No row has such a null. If a condition is
-     * expensive, PostgreSQL would otherwise look for a list of ids along the whole index on the time, to save a sort.
+     * Sorts like {@link #sort}, but by a subquery, so that PostgreSQL can only sort the rows that have met all
+     * conditions. Otherwise, it would try to skip an expensive condition for the rows beyond the limit. To get a list
+     * of ids in order for that, it reads the whole index on the time, or the whole table in parallel.
      */
-    private Sort sortWithoutIndex() {
-        return Sort.by(sort().map(order -> order.isAscending() ? order.nullsFirst() : order.nullsLast())
-                .toList());
+    private Specification<T> sortedLast(Specification<T> condition) {
+        return (row, query, criteria) -> {
+            Subquery<Object> first = query.subquery(Object.class);
+            first.select(first.correlate(row).get(timeAttribute == null ? "id" : timeAttribute));
+            query.orderBy(Stream.<Expression<?>>of(first, row.get("id"))
+                    .map(value -> direction.isAscending() ? criteria.asc(value) : criteria.desc(value))
+                    .toList());
+            return condition.toPredicate(row, query, criteria);
+        };
     }
 
     /** Loads the first rows of a slice that meet a condition. */
     private List<T> loadFrom(Slice slice, Specification<T> condition, int limit) {
         Specification<T> byKey = slice.ids() != null ? Conditions.idIn(slice.ids()) : keys;
         if (byKey != null) {
-            return load(byKey.and(withoutIndex(condition)), sortWithoutIndex(), limit);
+            return load(sortedLast(byKey.and(withoutIndex(condition))), Sort.unsorted(), limit);
         }
         Specification<T> inRange =
                 slice.end() == null ? condition : condition.and(isBeyond(slice.end(), direction.isDescending()));
