@@ -11,8 +11,6 @@ updates:
     ignore:
       # Versions after 2.4.240 can lose commits in a kill; see H2RecoveryTests.
       - dependency-name: com.h2database:h2
-      # Versions after 2.42.0 do not run on Java 17.
-      - dependency-name: com.google.errorprone:*
       # The examples use the version of this checkout.
       - dependency-name: dev.eventreceipts:*
   - package-ecosystem: github-actions

@@ -10,27 +10,26 @@ permissions:
 
 jobs:
   test:
-    name: ${{ matrix.name }} on Java ${{ matrix.java }}
+    name: ${{ matrix.name }}
     runs-on: ubuntu-latest
     timeout-minutes: 70 # the limit for a slow stage of .ci/run, such as h2 and large
     strategy:
       fail-fast: false
       matrix:
         include:
-          - { name: verify, java: 17, arguments: -Pcheck verify }
-          - { name: verify, java: 25, arguments: verify }
-          - { name: extended, java: 17, arguments: -Pextended verify }
-          - { name: h2, java: 17, arguments: verify -DskipUnitTests -Dit.groups=h2 }
-          - { name: large, java: 17, arguments: verify -DskipUnitTests -Dit.groups=large }
-          - { name: faults, java: 25, arguments: -Pfaults verify -Dit.groups=short }
-          - { name: hosts, java: 17, arguments: -Phosts verify }
-          - { name: browser, java: 17, arguments: "test -Dtest='*BrowserTests'" }
+          - { name: verify, arguments: -Pcheck verify }
+          - { name: extended, arguments: -Pextended verify }
+          - { name: h2, arguments: verify -DskipUnitTests -Dit.groups=h2 }
+          - { name: large, arguments: verify -DskipUnitTests -Dit.groups=large }
+          - { name: faults, arguments: -Pfaults verify -Dit.groups=short }
+          - { name: hosts, arguments: -Phosts verify }
+          - { name: browser, arguments: "test -Dtest='*BrowserTests'" }
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: 25
           cache: maven
       - name: Allow Chromium's sandbox, which Ubuntu 24.04 forbids by default
         if: matrix.name == 'browser'
@@ -40,7 +39,7 @@ jobs:
         if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: reports-${{ matrix.name }}-java-${{ matrix.java }}
+          name: reports-${{ matrix.name }}
           path: target/*-reports
 
   quick-start:
@@ -52,7 +51,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - run: .ci/run readme samples
 
@@ -70,6 +69,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
-      - run: mvn -B -ntp verify
+      - run: ./mvnw -B -ntp verify # The runners may have an older Maven.
+        shell: bash

@@ -30,7 +30,7 @@ spring:
     log-startup-info: false # StartupLog writes lines of its own
   threads:
     virtual:
-      enabled: true # Java 21 and newer
+      enabled: true
   datasource:
     # WRITE_DELAY=0 writes each commit to disk before it is acknowledged.
     url: jdbc:h2:file:./data/receiver;MODE=PostgreSQL;WRITE_DELAY=0;DB_CLOSE_ON_EXIT=FALSE
@@ -63,8 +63,6 @@ server:
     connection-timeout: 10s # between two reads of a request
     keep-alive-timeout: 60s
     max-connections: 1000 # each may need 70 KB for its headers: 5,000 connections that send one byte each would fill 512 MB
-    threads:
-      max: ${server.tomcat.max-connections} # on Java 17, each slow upload blocks a thread
     max-http-form-post-size: 256KB # the same limit as for operators' other requests
     max-keep-alive-requests: -1
     servlet:

@@ -86,6 +86,7 @@ class MixedTrafficIntegrationTests {
         running = RunningReceiver.start(
                 url,
                 "--spring.threads.virtual.enabled=false", // countThreadsIn does not see virtual threads.
+                "--server.tomcat.threads.max=1000",
                 "--event-receipts.contracts=" + contracts.path(),
                 "--event-receipts.targets.service.url=" + target.url(),
                 "--event-receipts.targets.service.idempotent=false");

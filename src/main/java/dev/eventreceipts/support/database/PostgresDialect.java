@@ -34,7 +34,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * PostgreSQL 13 to 18. Any number of transactions may write at the same time.
+ * PostgreSQL 13 to 19. Any number of transactions may write at the same time.
  *
  * <p>Every transaction checks its own durability. A check at startup is not enough: settings can change while a
  * connection is open, and behind pgbouncer each transaction may get another connection.

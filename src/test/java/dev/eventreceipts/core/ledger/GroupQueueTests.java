@@ -93,13 +93,12 @@ class GroupQueueTests {
         assertThat(queue.awaitGroup()).isEmpty();
     }
 
-    /** From Java 21 on, the senders are virtual threads. */
     @Test
     void eachOfManyDeliveriesIsWrittenOnce() {
         Queue<Pending> written = new ConcurrentLinkedQueue<>();
         startWriters(4, written::addAll);
         try (SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor()) {
-            threads.setVirtualThreads(Runtime.version().feature() >= 21);
+            threads.setVirtualThreads(true);
             Runnable sender = () -> IntStream.range(0, 200).forEach(i -> submit());
 
             Stream.generate(() -> threads.submitCompletable(sender))

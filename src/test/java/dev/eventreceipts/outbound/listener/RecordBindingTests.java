@@ -369,7 +369,6 @@ class RecordBindingTests {
         }
     }
 
-    /** This is at risk on Java 17, if javac 21 or newer has compiled the record. */
     @Test
     void recordWithACompactConstructorKeepsItsTypeArguments() {
         assertThat(accept(Basket.class, "{\"payments\":[{\"amount\":1}]}").value())
