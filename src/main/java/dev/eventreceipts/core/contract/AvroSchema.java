@@ -136,12 +136,6 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
 
     private static final class Reader {
 
-        /**
-         * Makes Jackson print a floating-point number with the fewest digits. Java 17 itself prints 2e23 as
-         * 1.9999999999999998E23.
-         */
-        private static final boolean SHORTEST = true;
-
         private final BinaryDecoder decoder;
 
         /** How many more values may be read. Without this limit, six bytes could make an array of a billion nulls. */
@@ -198,8 +192,8 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
                 }
                 case INT -> toJson(decoder.readInt(), logical);
                 case LONG -> toJson(decoder.readLong(), logical);
-                case FLOAT -> toJson(NumberOutput.toString(decoder.readFloat(), SHORTEST));
-                case DOUBLE -> toJson(NumberOutput.toString(decoder.readDouble(), SHORTEST));
+                case FLOAT -> toJson(Float.toString(decoder.readFloat()));
+                case DOUBLE -> toJson(Double.toString(decoder.readDouble()));
                 case BOOLEAN -> JSON.booleanNode(decoder.readBoolean());
                 case NULL -> JSON.nullNode();
             };

@@ -41,15 +41,11 @@ public final class JsonValues {
         if (one.equals(other)) {
             return true;
         }
-        try {
             JsonNode others = parse(other);
             return parse(one)
                     .propertyStream()
                     .filter(field -> others.has(field.getKey()))
                     .allMatch(field -> same(field.getValue(), others.get(field.getKey())));
-        } catch (NumberFormatException e) { // Java 17 writes 12e2147483647 with an exponent that it cannot read
-            return false;
-        }
     }
 
     /** Whether two values have the same content: {@code 10}, {@code 10.0} and {@code 1e1} do. */

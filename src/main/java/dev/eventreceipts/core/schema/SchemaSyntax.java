@@ -89,9 +89,7 @@ final class SchemaSyntax {
         try {
             SchemaPattern.compile(pattern);
         } catch (PatternSyntaxException e) {
-            boolean hasEmoji = pattern.contains("{Emoji") || pattern.contains("{Extended_Pictographic");
-            throw place.invalid("the regular expression cannot be compiled (%s). %s"
-                    .formatted(e.getDescription(), hasEmoji ? "Emoji properties need Java 21" : "Rewrite it"));
+            throw place.invalid("the regular expression cannot be compiled (%s). Rewrite it".formatted(e.getDescription()));
         }
     }
 }

@@ -4,7 +4,7 @@ import com.networknt.schema.SchemaException;
 
 /**
  * Limits the work that the library counts as a single step, such as matching a pattern or checking a format. It counts
- * steps instead of time, so that all instances reach the same verdict. It belongs to the thread, because the library
+ * steps instead of time, so that all instances reach the same verdict. It is a scoped value, because the library
  * passes no context to a pattern.
  */
 final class ValidationBudget {
@@ -12,7 +12,7 @@ final class ValidationBudget {
     /** The steps that any event may take. One step is one character that Java's regex engine reads. */
     private static final int MIN_STEPS = 10_000_000;
 
-    private static final ThreadLocal<ValidationBudget> CURRENT = new ThreadLocal<>();
+    private static final ScopedValue<ValidationBudget> CURRENT = ScopedValue.newInstance();
 
     /**
      * Ends the whole validation, because {@code not} would turn a mere mismatch into a success. The library logs any
@@ -33,12 +33,7 @@ final class ValidationBudget {
 
     /** @param allowance the further steps that the size of the data justifies */
     static void limit(long allowance, Runnable validation) {
-        CURRENT.set(new ValidationBudget(MIN_STEPS + allowance));
-        try {
-            validation.run();
-        } finally {
-            CURRENT.remove();
-        }
+        ScopedValue.where(CURRENT, new ValidationBudget(MIN_STEPS + allowance)).run(validation);
     }
 
     /** A linear check counts a tenth, so that a large value passes unless recursive references check it many times. */

@@ -33,7 +33,7 @@ class PasswordVerifier extends BCryptPasswordEncoder {
 
     static final int FAILURES_PER_MINUTE = 10;
 
-    /** How many requests may wait for a password check. On Java 17, each blocks one of Tomcat's 200 threads. */
+    /** How many requests may wait for a password check. Each may block one of Tomcat's 200 threads. */
     private static final int MAX_WAITING = 100;
 
     private static final class Client {
