@@ -76,10 +76,8 @@ public final class RequestRouter {
 
     private static DispatcherServlet createDispatcher(WebApplicationContext context) {
         return new DispatcherServlet(context) {
-            /**
-             * Throws without logging the path as the superclass does, because anybody could fill the application's log
-             * that way.
-             */
+            // Throws without logging the path as the superclass does, because anybody could fill the application's log
+            // that way.
             @Override
             protected void noHandlerFound(HttpServletRequest request, HttpServletResponse response)
                     throws NoHandlerFoundException {

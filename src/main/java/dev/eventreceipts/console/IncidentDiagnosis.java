@@ -106,8 +106,8 @@ class IncidentDiagnosis {
         return forecast.unfixed().stream()
                 .max(Comparator.comparing(
                                 (Prediction each) -> Objects.equals(each.event().type(), group.type()))
-                        .thenComparing(each -> frequencies.getOrDefault(each.reason(), 0L))
-                        .thenComparing(
+                        .thenComparingLong(each -> frequencies.getOrDefault(each.reason(), 0L))
+                        .thenComparingLong(
                                 each -> hasRejectedVersion(each) ? shapes.getOrDefault(each.missingFields(), 0L) : 0L)
                         .thenComparing(Prediction::firstSeenAt));
     }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.ledger;
 
+import org.springframework.jdbc.core.SimplePropertyRowMapper;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.support.database.Database;
@@ -65,7 +66,7 @@ public class LedgerErasure {
                 where coalesce(bytes_before, 0) < ? order by id desc""";
         return writer.sql(select.formatted(COLUMNS))
                 .params(eventKey, limit, Sized.MAX_PAYLOAD_BYTES)
-                .query(StoredEvent.class)
+                .query(new SimplePropertyRowMapper<>(StoredEvent.class))
                 .list();
     }
 
@@ -97,7 +98,7 @@ public class LedgerErasure {
         return writer.sql(
                         "select %s, %s as data from event_receipts_event where %s".formatted(COLUMNS, data, condition))
                 .params(parameters)
-                .query(StoredEvent.class)
+                .query(new SimplePropertyRowMapper<>(StoredEvent.class))
                 .list();
     }
 }

@@ -72,6 +72,6 @@ final class NestedListSplitter {
                 parts.add(part);
             }
         }
-        return parts;
+        return List.copyOf(parts);
     }
 }

@@ -53,7 +53,7 @@ public final class SignatureVerifier {
         /** Picks the failure that came closest to success, after several schemes or keys were tried. */
         public static Failure closest(List<Failure> failures) {
             List<String> order = List.of("no-credentials", "wrong-signature", "expired-signature");
-            return Collections.max(failures, Comparator.comparing(failure -> order.indexOf(failure.reason)));
+            return Collections.max(failures, Comparator.comparingInt(failure -> order.indexOf(failure.reason)));
         }
     }
 

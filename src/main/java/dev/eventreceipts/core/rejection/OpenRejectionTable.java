@@ -57,18 +57,18 @@ public class OpenRejectionTable {
 
     /** Returns the ids of up to 500 open rejections after this id, in ascending order. Reads only an index. */
     public List<UUID> findIdsAfter(UUID id) {
-        return jdbc.queryForList("""
+        return jdbc.query("""
                 select id from event_receipts_rejection where resolution = 'open' and id > ?
-                order by resolution, id limit ?""", UUID.class, id, PAGE_SIZE);
+                order by resolution, id limit ?""", SqlValues.ID, id, PAGE_SIZE);
     }
 
     /** Returns the ids of the open rejections among the latest 500 that were first seen since this time. */
     public List<UUID> findIdsSince(Instant time) {
-        return jdbc.queryForList("""
+        return jdbc.query("""
                 select id from (
                     select id, resolution from event_receipts_rejection where first_seen_at > ?
                     order by first_seen_at desc, id desc limit ?) latest
-                where resolution = 'open'""", UUID.class, SqlValues.timestamp(time), PAGE_SIZE);
+                where resolution = 'open'""", SqlValues.ID, SqlValues.timestamp(time), PAGE_SIZE);
     }
 
     public List<LastRejection> findLastRejections(List<UUID> ids) {
@@ -91,9 +91,9 @@ public class OpenRejectionTable {
 
     /** Locks those of the rejections that are open, and returns their ids. */
     public List<UUID> lockOpenByIds(List<UUID> ids) {
-        return jdbc.queryForList(
+        return jdbc.query(
                 "select id from event_receipts_rejection where id = any(?) and resolution = 'open' order by id for update",
-                UUID.class,
+                SqlValues.ID,
                 SqlValues.ids(ids));
     }
 

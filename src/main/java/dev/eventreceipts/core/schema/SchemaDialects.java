@@ -123,7 +123,7 @@ final class SchemaDialects {
             public KeywordValidator newValidator(
                     SchemaLocation location, JsonNode declared, Schema parent, SchemaContext context) throws Exception {
                 KeywordValidator validator = keyword.newValidator(location, declared, parent, context);
-                boolean readsNestedValues = keyword == EqualityKeyword.UNIQUE_ITEMS;
+                boolean readsNestedValues = keyword.equals(EqualityKeyword.UNIQUE_ITEMS);
                 return new AbstractKeywordValidator(this, declared, location) {
                     @Override
                     public void validate(ExecutionContext execution, JsonNode value, JsonNode root, NodePath path) {

@@ -1,5 +1,6 @@
 package dev.eventreceipts.inbound.redelivery;
 
+import org.springframework.jdbc.core.SimplePropertyRowMapper;
 import static dev.eventreceipts.support.database.SqlValues.timestamp;
 
 import dev.eventreceipts.core.detection.Finding;
@@ -137,7 +138,7 @@ class RedeliveryTables implements IncidentDetector {
                         where producer = ? and checked_at < ?
                         order by producer, checked_at, delivered_at, delivery_id limit 100""")
                 .params(check.producer, timestamp(check.beganAt))
-                .query(Missed.class)
+                .query(new SimplePropertyRowMapper<>(Missed.class))
                 .list();
     }
 

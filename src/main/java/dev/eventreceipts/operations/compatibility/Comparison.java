@@ -492,7 +492,7 @@ final class Comparison {
     private static Optional<AvroSchema> avro(List<AcceptedVersion> versions, long from, long to) {
         return versions.stream()
                 .filter(version -> version.avro() != null && version.version() >= from && version.version() <= to)
-                .max(Comparator.comparing(AcceptedVersion::version))
+                .max(Comparator.comparingLong(AcceptedVersion::version))
                 .map(AcceptedVersion::avro);
     }
 }

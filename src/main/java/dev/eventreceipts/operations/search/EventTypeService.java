@@ -161,7 +161,7 @@ public class EventTypeService {
         }
         Set<Object> seen = new HashSet<>();
         return byConsumer.values().stream()
-                .sorted(Comparator.comparing(Sender::rejected).reversed())
+                .sorted(Comparator.comparingLong(Sender::rejected).reversed())
                 .filter(sender -> seen.add(sender.key()))
                 .toList();
     }
@@ -230,7 +230,7 @@ public class EventTypeService {
         boolean haveNumbers = rows.stream()
                 .map(Row::kind)
                 .allMatch(kind -> kind.versionName() == null || kind.schemaVersion() != AcceptedVersion.NO_NUMBER);
-        Comparator<Row> byNumber = Comparator.comparing(row ->
+        Comparator<Row> byNumber = Comparator.comparingLong(row ->
                 haveNumbers || row.kind().versionName() == null ? row.kind().schemaVersion() : Long.MAX_VALUE);
         return rows.stream()
                 .sorted(byNumber.thenComparing(row -> row.kind().version()))

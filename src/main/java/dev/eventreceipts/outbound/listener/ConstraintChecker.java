@@ -84,6 +84,7 @@ final class ConstraintChecker {
             violations.addAll(validator.validate(value));
             if (constructor != null) {
                 Object[] arguments = Stream.of(BeanUtils.getParameterNames(constructor))
+                        .map(Objects::requireNonNull)
                         .map(new DirectFieldAccessor(value)::getPropertyValue)
                         .toArray();
                 violations.addAll(validator.forExecutables().validateConstructorParameters(constructor, arguments));

@@ -20,7 +20,7 @@ record PlaceholderResolver(ConfigurableBeanFactory beans) {
 
     /** @throws IllegalArgumentException if an attribute cannot be resolved */
     WebhookListener resolve(WebhookListener written) {
-        Map<String, Object> attributes = AnnotationUtils.getAnnotationAttributes(written);
+        var attributes = AnnotationUtils.getAnnotationAttributes(written);
         attributes.replaceAll((name, value) -> {
             if (value instanceof String[] strings) {
                 return Stream.of(strings)

@@ -158,9 +158,6 @@ record Shape(
     }
 
     Optional<Property> findProperty(Predicate<Property> condition) {
-        return Stream.ofNullable(properties)
-                .flatMap(List::stream)
-                .filter(condition)
-                .findFirst();
+        return properties == null ? Optional.empty() : properties.stream().filter(condition).findFirst();
     }
 }

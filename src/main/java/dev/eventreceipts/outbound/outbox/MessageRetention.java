@@ -40,7 +40,7 @@ public class MessageRetention implements FreeTexts {
         String select = """
                 select receipt from event_receipts_outbox where retains_data = true and %s
                 order by retains_data, state limit ?""";
-        List<UUID> finished = jdbc.queryForList(select.formatted(MessageState.IS_FINISHED_SQL), UUID.class, limit);
+        List<UUID> finished = jdbc.query(select.formatted(MessageState.IS_FINISHED_SQL), SqlValues.ID, limit);
         updates.releaseDataIfFinished(finished);
         return finished;
     }
@@ -48,9 +48,9 @@ public class MessageRetention implements FreeTexts {
     /** Returns those of the messages that keep their events' expired data from being removed. */
     public List<UUID> findHolding(List<UUID> receipts) {
         // Without coalesce, PostgreSQL would read the index of all messages that retain data.
-        return jdbc.queryForList(
+        return jdbc.query(
                 "select receipt from event_receipts_outbox where receipt = any(?) and coalesce(retains_data, false)",
-                UUID.class,
+                SqlValues.ID,
                 SqlValues.ids(receipts));
     }
 
@@ -71,12 +71,12 @@ public class MessageRetention implements FreeTexts {
     public List<UUID> findUnfinished(int limit) {
         String states = String.join("', '", MessageState.namesOf(MessageState.UNFINISHED));
         String select = "select receipt from event_receipts_outbox where state in ('%s') order by state limit ?";
-        return jdbc.queryForList(select.formatted(states), UUID.class, limit);
+        return jdbc.query(select.formatted(states), SqlValues.ID, limit);
     }
 
     public int countUnfinished(List<UUID> receipts) {
         String select = "select receipt from event_receipts_outbox where receipt = any(?) and %s is not true";
-        return jdbc.queryForList(select.formatted(MessageState.IS_FINISHED_SQL), UUID.class, SqlValues.ids(receipts))
+        return jdbc.query(select.formatted(MessageState.IS_FINISHED_SQL), SqlValues.ID, SqlValues.ids(receipts))
                 .size();
     }
 
@@ -103,9 +103,9 @@ public class MessageRetention implements FreeTexts {
      * message. Otherwise the key's waiting messages would never be sent.
      */
     public void remove(List<UUID> receipts) {
-        List<UUID> uncheckedKeys = jdbc.queryForList(
+        List<UUID> uncheckedKeys = jdbc.query(
                 "select ordering_key from event_receipts_outbox where receipt = any(?) and (check_at is not null) is true",
-                UUID.class,
+                SqlValues.ID,
                 SqlValues.ids(receipts));
         jdbc.update("delete from event_receipts_outbox where receipt = any(?)", SqlValues.ids(receipts));
         uncheckedKeys.forEach(updates::requestCheck);

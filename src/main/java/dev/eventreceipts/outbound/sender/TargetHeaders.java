@@ -85,7 +85,7 @@ final class TargetHeaders {
         List<String> secrets = values.stream()
                 .flatMap(TargetHeaders::withParts)
                 .filter(secret -> secret.length() >= MIN_HIDDEN_LENGTH)
-                .sorted(Comparator.comparing(String::length).reversed())
+                .sorted(Comparator.comparingInt(String::length).reversed())
                 .toList();
         String mark = text.endsWith(Failures.CUT_MARK) ? Failures.CUT_MARK : "";
         String answer = text.substring(0, text.length() - mark.length());

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.worker;
 
+import java.util.stream.Stream;
 import dev.eventreceipts.outbound.outbox.Attempt;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import java.time.Duration;
@@ -73,11 +74,7 @@ final class LeasedMessages {
                 .takeWhile(each -> each.message.mayJoinBatch())
                 .count();
         long size = Math.max(1, joinable); // A first message that may not join a batch is sent alone.
-        List<OutboxMessage> batch = new ArrayList<>();
-        while (batch.size() < size) {
-            batch.add(ready.remove().message);
-        }
-        return batch;
+        return Stream.generate(() -> ready.remove().message).limit(size).toList();
     }
 
     synchronized void unload(OutboxMessage message) {

@@ -390,9 +390,9 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
 
     @Override
     public List<UUID> findKeys(JdbcTemplate jdbc, String table, List<KeyRange> ranges) {
-        return jdbc.queryForList(
+        return jdbc.query(
                 selectKeysSql(table),
-                UUID.class,
+                SqlValues.ID,
                 SqlValues.ids(ranges.stream().map(KeyRange::lowest).toList()),
                 SqlValues.ids(ranges.stream().map(KeyRange::highest).toList()));
     }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.support.database;
 
+import org.jspecify.annotations.Nullable;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -140,7 +141,7 @@ final class SchemaMigrator {
                 where nspname = current_schema and relkind in ('r', 'p') and relname ~ '^event_receipts_[a-z_]+$'
                     and relname <> ? and not has_table_privilege(c.oid, privilege)
                 order by 1""";
-        List<String> tables = jdbc.queryForList(select, String.class, HISTORY);
+        List<@Nullable String> tables = jdbc.queryForList(select, String.class, HISTORY);
         if (!tables.isEmpty()) {
             String user = jdbc.queryForObject("select quote_ident(current_user)", String.class);
             throw new InvalidSetupException(
@@ -215,7 +216,7 @@ final class SchemaMigrator {
         String select = """
                 select nspname from pg_class join pg_namespace on pg_namespace.oid = relnamespace
                 where relname = 'event_receipts_turn' and relkind in ('r', 'p') order by nspname""";
-        List<String> ledgers = jdbc.queryForList(select, String.class);
+        List<@Nullable String> ledgers = jdbc.queryForList(select, String.class);
         String schema = jdbc.queryForObject("select current_schema", String.class);
         if (ledgers.isEmpty() || ledgers.contains(schema)) {
             return;

@@ -1,5 +1,6 @@
 package dev.eventreceipts.support.database;
 
+import org.springframework.jdbc.core.RowMapper;
 import java.lang.reflect.Array;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -17,6 +18,9 @@ import org.springframework.jdbc.support.SqlArrayValue;
 
 /** Converts between Java values and what both databases accept and return. */
 public final class SqlValues {
+
+    /** Reads the first column of a row as an id. Use it only for a column that cannot be null. */
+    public static final RowMapper<UUID> ID = (row, _) -> row.getObject(1, UUID.class);
 
     private static final Map<Class<?>, String> TYPE_NAMES = Map.of(
             UUID.class, "uuid",
