@@ -100,19 +100,18 @@ class ErrorPages implements HandlerExceptionResolver, HandlerInterceptor, WebMvc
 
     /** Names the parameter that could not be bound. Spring's own messages would quote its value. */
     private static @Nullable String describeInvalidParameter(Exception e) {
-        if (e instanceof MissingServletRequestParameterException missing) {
-            return missing.getParameterName() + " is required.";
-        }
-        FieldError field = e instanceof BindException invalid ? invalid.getFieldError() : null;
-        if (field != null && field.contains(TypeMismatchException.class)) {
-            return describeInvalidParameter(field.unwrap(TypeMismatchException.class));
-        }
-        if (e instanceof TypeMismatchException mismatch) {
-            Class<?> type = mismatch.getRequiredType();
-            boolean isNumber = type != null && ClassUtils.isAssignable(Number.class, type);
-            return mismatch.getPropertyName() + (isNumber ? " must be a whole number." : " is not valid.");
-        }
-        return null;
+        return switch (e) {
+            case MissingServletRequestParameterException missing -> missing.getParameterName() + " is required.";
+            case BindException invalid
+            when invalid.getFieldError() instanceof FieldError field && field.contains(TypeMismatchException.class) ->
+                describeInvalidParameter(field.unwrap(TypeMismatchException.class));
+            case TypeMismatchException mismatch -> {
+                Class<?> type = mismatch.getRequiredType();
+                boolean isNumber = type != null && ClassUtils.isAssignable(Number.class, type);
+                yield mismatch.getPropertyName() + (isNumber ? " must be a whole number." : " is not valid.");
+            }
+            default -> null;
+        };
     }
 
     private static boolean isOfDatabase(Exception e) {

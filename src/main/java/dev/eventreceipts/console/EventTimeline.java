@@ -158,31 +158,30 @@ class EventTimeline {
     /** The stored detail is in the present tense, and may give advice that has been followed since. */
     private static String describePastReason(Rejection rejection) {
         String name = Reason.nameIn(rejection.reason());
-        String text =
-                switch (rejection.reasonType()) {
-                    case SCHEMA_VERSION_NOT_ACCEPTED ->
-                        rejection.schemaVersion() == null
-                                ? "An event without a schema version was not accepted"
-                                : "Schema version " + rejection.schemaVersion() + " was not accepted";
-                    case TYPE_NOT_IN_CONTRACT -> "There was no subscription to its type";
-                    case DATASCHEMA_MISMATCH -> "Its dataschema was not accepted";
-                    case MISSING_DATA_FIELD -> "The field " + name + " was missing";
-                    case MISSING_KEY -> "The ordering key " + name + " was missing";
-                    case INVALID_DATA_FIELD -> "The value of " + name + " was not accepted";
-                    case DATA_VIOLATES_SCHEMA -> "Its data did not match the schema";
-                    case IDENTITY_CONFLICT -> "Its id was already recorded with different content";
-                    case MISSING_SCHEMA_VERSION -> "The schema version was missing";
-                    case MISSING_ATTRIBUTE -> "The attribute " + name + " was missing";
-                    case INVALID_ATTRIBUTE -> "The attribute " + name + " was invalid";
-                    case INVALID_ATTRIBUTE_NAME -> "An attribute had an invalid name";
-                    case SOURCE_OUTSIDE_BOUNDARY -> "Its source was outside the boundary";
-                    case SOURCE_NOT_ALLOWED -> "Its source was not allowed";
-                    case UNSUPPORTED_CONTEXT_VERSION -> "Its CloudEvents version was not supported";
-                    case UNSUPPORTED_CONTENT_TYPE -> "Its media type was not supported";
-                    case UNSUPPORTED_CONTENT_ENCODING -> "Its content encoding was not supported";
-                    case MALFORMED_EVENT -> "It could not be parsed";
-                    case EVENT_TOO_LARGE -> "It was too large to be stored";
-                };
+        String text = switch (rejection.reasonType()) {
+            case SCHEMA_VERSION_NOT_ACCEPTED ->
+                rejection.schemaVersion() == null
+                        ? "An event without a schema version was not accepted"
+                        : "Schema version " + rejection.schemaVersion() + " was not accepted";
+            case TYPE_NOT_IN_CONTRACT -> "There was no subscription to its type";
+            case DATASCHEMA_MISMATCH -> "Its dataschema was not accepted";
+            case MISSING_DATA_FIELD -> "The field " + name + " was missing";
+            case MISSING_KEY -> "The ordering key " + name + " was missing";
+            case INVALID_DATA_FIELD -> "The value of " + name + " was not accepted";
+            case DATA_VIOLATES_SCHEMA -> "Its data did not match the schema";
+            case IDENTITY_CONFLICT -> "Its id was already recorded with different content";
+            case MISSING_SCHEMA_VERSION -> "The schema version was missing";
+            case MISSING_ATTRIBUTE -> "The attribute " + name + " was missing";
+            case INVALID_ATTRIBUTE -> "The attribute " + name + " was invalid";
+            case INVALID_ATTRIBUTE_NAME -> "An attribute had an invalid name";
+            case SOURCE_OUTSIDE_BOUNDARY -> "Its source was outside the boundary";
+            case SOURCE_NOT_ALLOWED -> "Its source was not allowed";
+            case UNSUPPORTED_CONTEXT_VERSION -> "Its CloudEvents version was not supported";
+            case UNSUPPORTED_CONTENT_TYPE -> "Its media type was not supported";
+            case UNSUPPORTED_CONTENT_ENCODING -> "Its content encoding was not supported";
+            case MALFORMED_EVENT -> "It could not be parsed";
+            case EVENT_TOO_LARGE -> "It was too large to be stored";
+        };
         return text + " (" + rejection.reason() + ").";
     }
 

@@ -23,7 +23,7 @@ final class RefreshTrigger {
         long seconds = nextAttemptAt == null
                 ? MAX_SECONDS
                 : Duration.between(now, nextAttemptAt).toSeconds() + 1;
-        return every(Math.max(MIN_SECONDS, Math.min(seconds, MAX_SECONDS)));
+        return every(Math.clamp(seconds, MIN_SECONDS, MAX_SECONDS));
     }
 
     private static String every(long seconds) {

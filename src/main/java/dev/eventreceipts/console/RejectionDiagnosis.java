@@ -57,17 +57,16 @@ class RejectionDiagnosis {
         Delivery input = loaded.delivery();
         String location = Objects.toString(why.location(), "");
         Reason reason = why.reason();
-        String name =
-                switch (reason) {
-                    case UNSUPPORTED_CONTEXT_VERSION -> "specversion";
-                    case SOURCE_OUTSIDE_BOUNDARY -> "source";
-                    case DATASCHEMA_MISMATCH -> "dataschema";
-                    case DATA_VIOLATES_SCHEMA -> location;
-                    case UNSUPPORTED_CONTENT_TYPE -> "content-type";
-                    case UNSUPPORTED_CONTENT_ENCODING -> "content-encoding";
-                    case INVALID_ATTRIBUTE, INVALID_DATA_FIELD -> why.name();
-                    default -> "";
-                };
+        String name = switch (reason) {
+            case UNSUPPORTED_CONTEXT_VERSION -> "specversion";
+            case SOURCE_OUTSIDE_BOUNDARY -> "source";
+            case DATASCHEMA_MISMATCH -> "dataschema";
+            case DATA_VIOLATES_SCHEMA -> location;
+            case UNSUPPORTED_CONTENT_TYPE -> "content-type";
+            case UNSUPPORTED_CONTENT_ENCODING -> "content-encoding";
+            case INVALID_ATTRIBUTE, INVALID_DATA_FIELD -> why.name();
+            default -> "";
+        };
         String value = String.join(", ", input.headers(name.startsWith("content-") ? name : "ce-" + name));
         JsonNode body = StrictJson.parse(input.body());
         if ((reason == Reason.INVALID_DATA_FIELD || reason == Reason.DATA_VIOLATES_SCHEMA)

@@ -81,12 +81,11 @@ final class KeyLog {
             }
         }
         for (var entry : messages.entrySet()) {
-            boolean isAccountedFor =
-                    switch (entry.getValue().state) {
-                        case "confirmed" -> calls.contains(entry.getKey());
-                        case "superseded" -> mode.equals("latest") && entry.getKey().second < newest;
-                        default -> false;
-                    };
+            boolean isAccountedFor = switch (entry.getValue().state) {
+                case "confirmed" -> calls.contains(entry.getKey());
+                case "superseded" -> mode.equals("latest") && entry.getKey().second < newest;
+                default -> false;
+            };
             if (!isAccountedFor) {
                 found.add(Violation.LOST);
             }

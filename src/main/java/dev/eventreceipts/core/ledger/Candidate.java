@@ -58,14 +58,18 @@ public sealed interface Candidate {
 
     /** One consumer's part of the {@link #weight}. */
     static long weigh(Verdict verdict, ValidEvent event, Delivery delivery) {
-        if (verdict instanceof Verdict.Rejected rejected) {
-            return estimateWeight(delivery)
-                    + rejected.violations().stream()
-                            .mapToLong(violation -> violation.detail().length())
-                            .sum();
-        }
-        long decoded = AvroData.isAvro(event.datacontenttype()) ? (long) AVRO_WEIGHT * delivery.body().length : 0;
-        return ROW_WEIGHT + decoded + ((Verdict.Accepted) verdict).projection().length();
+        return switch (verdict) {
+            case Verdict.Rejected rejected ->
+                estimateWeight(delivery)
+                        + rejected.violations().stream()
+                                .mapToLong(each -> each.detail().length())
+                                .sum();
+            case Verdict.Accepted accepted -> {
+                long decoded =
+                        AvroData.isAvro(event.datacontenttype()) ? (long) AVRO_WEIGHT * delivery.body().length : 0;
+                yield ROW_WEIGHT + decoded + accepted.projection().length();
+            }
+        };
     }
 
     /** The delivery that carried the event. It is stored if the event is rejected. */
@@ -285,8 +289,10 @@ public sealed interface Candidate {
                 return List.of(new Violation(Reason.TYPE_NOT_IN_CONTRACT, detail));
             }
             return verdicts.stream()
-                    .filter(Verdict.Rejected.class::isInstance)
-                    .flatMap(verdict -> ((Verdict.Rejected) verdict).violations().stream())
+                    .flatMap(verdict -> switch (verdict) {
+                        case Verdict.Rejected rejected -> rejected.violations().stream();
+                        case Verdict.Accepted _ -> Stream.empty();
+                    })
                     .toList();
         }
 

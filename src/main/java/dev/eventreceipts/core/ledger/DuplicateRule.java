@@ -158,10 +158,11 @@ final class DuplicateRule {
      * second, so an event that is rejected for anything but its version was not filtered, and may be wanted.
      */
     private static boolean hasPassedConditions(Verdict verdict) {
-        if (verdict instanceof Verdict.Rejected rejected) {
-            return rejected.violations().get(0).reason() != Reason.SCHEMA_VERSION_NOT_ACCEPTED;
-        }
-        return !((Verdict.Accepted) verdict).isFiltered();
+        return switch (verdict) {
+            case Verdict.Rejected rejected ->
+                rejected.violations().get(0).reason() != Reason.SCHEMA_VERSION_NOT_ACCEPTED;
+            case Verdict.Accepted accepted -> !accepted.isFiltered();
+        };
     }
 
     /**

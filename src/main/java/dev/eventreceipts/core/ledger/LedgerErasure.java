@@ -1,6 +1,5 @@
 package dev.eventreceipts.core.ledger;
 
-import org.springframework.jdbc.core.SimplePropertyRowMapper;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.support.database.Database;
@@ -12,6 +11,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.SimplePropertyRowMapper;
 import org.springframework.stereotype.Component;
 
 /**

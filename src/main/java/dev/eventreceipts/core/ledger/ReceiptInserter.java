@@ -78,9 +78,10 @@ final class ReceiptInserter {
     }
 
     private static UUID keyOf(Candidate candidate) {
-        return candidate instanceof Candidate.Valid valid
-                ? valid.contentId()
-                : ((Candidate.Invalid) candidate).rejectionId();
+        return switch (candidate) {
+            case Candidate.Valid valid -> valid.contentId();
+            case Candidate.Invalid invalid -> invalid.rejectionId();
+        };
     }
 
     /**

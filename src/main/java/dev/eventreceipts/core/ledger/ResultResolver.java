@@ -76,15 +76,17 @@ final class ResultResolver {
     }
 
     RecordingResult decide(Candidate candidate) {
-        if (candidate instanceof Candidate.Invalid invalid) {
-            var result = new RecordingResult(invalid.result());
-            return new RecordingResult(result.event(), List.of(), result.rejections(), known.isErased(invalid));
-        }
-        Candidate.Valid valid = (Candidate.Valid) candidate;
-        if (known.isErased(valid)) {
-            return RecordingResult.ofErasedEvent(valid.event().summary(), duplicateForAllConsumers(valid));
-        }
-        return valid.verdicts().isEmpty() ? decideWithoutConsumers(valid) : decideForEachConsumer(valid);
+        return switch (candidate) {
+            case Candidate.Invalid invalid -> {
+                var result = new RecordingResult(invalid.result());
+                yield new RecordingResult(result.event(), List.of(), result.rejections(), known.isErased(invalid));
+            }
+            case Candidate.Valid valid
+            when known.isErased(valid) ->
+                RecordingResult.ofErasedEvent(valid.event().summary(), duplicateForAllConsumers(valid));
+            case Candidate.Valid valid when valid.verdicts().isEmpty() -> decideWithoutConsumers(valid);
+            case Candidate.Valid valid -> decideForEachConsumer(valid);
+        };
     }
 
     /** The duplicates among the candidates that were decided so far. */
@@ -101,12 +103,20 @@ final class ResultResolver {
                 entries.add(Entry.ofFirstDelivery(receipt.view()));
             } else if (receipt != null && countsAsDuplicate(candidate, receipt, verdict)) {
                 entries.add(duplicate(candidate, receipt));
-            } else if (verdict instanceof Verdict.Rejected rejected) {
-                rejections.add(new RejectionDetails(
-                        DeliveryState.CONTRACT_UPDATE_REQUIRED, verdict.consumer(), rejected.violations()));
             } else {
-                rejections.add(new RejectionDetails(
-                        DeliveryState.REJECTED, verdict.consumer(), List.of(explainConflict(candidate))));
+                rejections.add(
+                        switch (verdict) {
+                            case Verdict.Rejected rejected ->
+                                new RejectionDetails(
+                                        DeliveryState.CONTRACT_UPDATE_REQUIRED,
+                                        verdict.consumer(),
+                                        rejected.violations());
+                            case Verdict.Accepted _ ->
+                                new RejectionDetails(
+                                        DeliveryState.REJECTED,
+                                        verdict.consumer(),
+                                        List.of(explainConflict(candidate)));
+                        });
             }
         }
         rejections.sort(Comparator.comparing(RejectionDetails::state));

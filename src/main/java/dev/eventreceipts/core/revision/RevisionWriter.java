@@ -6,6 +6,7 @@ import dev.eventreceipts.core.revision.Revision.Source;
 import dev.eventreceipts.core.revision.RevisionRules.Activate;
 import dev.eventreceipts.core.revision.RevisionRules.CancelEnd;
 import dev.eventreceipts.core.revision.RevisionRules.Change;
+import dev.eventreceipts.core.revision.RevisionRules.End;
 import dev.eventreceipts.core.revision.RevisionRules.ScheduleEnd;
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.database.Database;
@@ -83,24 +84,28 @@ class RevisionWriter {
     }
 
     private void write(History history, Change change, boolean isFirstStartup) {
-        if (change instanceof Activate activation) {
-            activate(history, activation, isFirstStartup);
-            if (changesSubscription(history, activation)) {
-                publisher.publishEvent(new SubscriptionChanged(history.consumer(), hasEndedGap(history.consumer())));
+        switch (change) {
+            case Activate activation -> {
+                activate(history, activation, isFirstStartup);
+                if (changesSubscription(history, activation)) {
+                    publisher.publishEvent(
+                            new SubscriptionChanged(history.consumer(), hasEndedGap(history.consumer())));
+                }
             }
-        } else if (change instanceof ScheduleEnd end) {
-            revisions.setUndeclared(history.active().orElseThrow(), true);
-            log.info(
-                    "No running instance declares {}. It sends nothing, but collects events until {}"
-                            + " (event-receipts.keep-undeclared-consumers)",
-                    history.consumer(),
-                    end.at());
-        } else if (change instanceof CancelEnd) {
-            revisions.setUndeclared(history.active().orElseThrow(), false);
-        } else {
-            String reason = "no running instance declares it";
-            revisions.add(history, "", Map.of(), Source.NONE, reason);
-            audit(history, "end-consumer", reason, "ended");
+            case ScheduleEnd end -> {
+                revisions.setUndeclared(history.active().orElseThrow(), true);
+                log.info(
+                        "No running instance declares {}. It sends nothing, but collects events until {}"
+                                + " (event-receipts.keep-undeclared-consumers)",
+                        history.consumer(),
+                        end.at());
+            }
+            case CancelEnd _ -> revisions.setUndeclared(history.active().orElseThrow(), false);
+            case End _ -> {
+                String reason = "no running instance declares it";
+                revisions.add(history, "", Map.of(), Source.NONE, reason);
+                audit(history, "end-consumer", reason, "ended");
+            }
         }
     }
 

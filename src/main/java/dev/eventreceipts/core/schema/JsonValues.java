@@ -41,11 +41,11 @@ public final class JsonValues {
         if (one.equals(other)) {
             return true;
         }
-            JsonNode others = parse(other);
-            return parse(one)
-                    .propertyStream()
-                    .filter(field -> others.has(field.getKey()))
-                    .allMatch(field -> same(field.getValue(), others.get(field.getKey())));
+        JsonNode others = parse(other);
+        return parse(one)
+                .propertyStream()
+                .filter(field -> others.has(field.getKey()))
+                .allMatch(field -> same(field.getValue(), others.get(field.getKey())));
     }
 
     /** Whether two values have the same content: {@code 10}, {@code 10.0} and {@code 1e1} do. */

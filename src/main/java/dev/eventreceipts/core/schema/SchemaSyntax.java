@@ -89,7 +89,8 @@ final class SchemaSyntax {
         try {
             SchemaPattern.compile(pattern);
         } catch (PatternSyntaxException e) {
-            throw place.invalid("the regular expression cannot be compiled (%s). Rewrite it".formatted(e.getDescription()));
+            throw place.invalid(
+                    "the regular expression cannot be compiled (%s). Rewrite it".formatted(e.getDescription()));
         }
     }
 }

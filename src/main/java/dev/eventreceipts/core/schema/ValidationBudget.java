@@ -4,8 +4,8 @@ import com.networknt.schema.SchemaException;
 
 /**
  * Limits the work that the library counts as a single step, such as matching a pattern or checking a format. It counts
- * steps instead of time, so that all instances reach the same verdict. It is a scoped value, because the library
- * passes no context to a pattern.
+ * steps instead of time, so that all instances reach the same verdict. It is a scoped value, because the library passes
+ * no context to a pattern.
  */
 final class ValidationBudget {
 

@@ -32,13 +32,15 @@ final class DeliverySpan {
 
     private static EventSpan start(ObservationRegistry registry, Candidate candidate) {
         Delivery delivery = candidate.delivery();
-        if (candidate instanceof Candidate.Valid valid) {
-            TraceContext parent = TraceContext.of(valid.event(), delivery);
-            String consumers = String.join(",", valid.consumers());
-            return new EventSpan(registry, "delivery", valid.event().summary(), consumers, parent);
-        }
-        var invalid = (Candidate.Invalid) candidate;
-        return new EventSpan(registry, "delivery", invalid.result().event(), "", delivery.trace());
+        return switch (candidate) {
+            case Candidate.Valid valid -> {
+                TraceContext parent = TraceContext.of(valid.event(), delivery);
+                String consumers = String.join(",", valid.consumers());
+                yield new EventSpan(registry, "delivery", valid.event().summary(), consumers, parent);
+            }
+            case Candidate.Invalid invalid ->
+                new EventSpan(registry, "delivery", invalid.result().event(), "", delivery.trace());
+        };
     }
 
     /** Returns the {@link Candidate} with this span's trace context, so that the ledger stores that context. */

@@ -38,12 +38,14 @@ final class EventCheckResponseFactory {
             @Nullable List<Violation> violations) {
 
         static ConsumerResult of(Verdict verdict) {
-            if (verdict instanceof Verdict.Rejected rejected) {
-                return new ConsumerResult(rejected.consumer(), null, null, rejected.violations());
-            }
-            Verdict.Accepted accepted = (Verdict.Accepted) verdict;
-            String projection = accepted.isFiltered() ? null : accepted.projection();
-            return new ConsumerResult(accepted.consumer(), projection, accepted.filteredBy(), null);
+            return switch (verdict) {
+                case Verdict.Rejected rejected ->
+                    new ConsumerResult(verdict.consumer(), null, null, rejected.violations());
+                case Verdict.Accepted skipped
+                when skipped.isFiltered() -> new ConsumerResult(verdict.consumer(), null, skipped.filteredBy(), null);
+                case Verdict.Accepted accepted ->
+                    new ConsumerResult(verdict.consumer(), accepted.projection(), null, null);
+            };
         }
     }
 
@@ -82,16 +84,19 @@ final class EventCheckResponseFactory {
     void add(SliceEvaluator.Slice slice) {
         boolean continuesEvent = slice.continuesEvent();
         for (Candidate candidate : slice.candidates()) {
-            if (candidate instanceof Candidate.Valid valid) {
-                if (!continuesEvent) {
-                    items.add(new Item(valid.event().summary()));
+            switch (candidate) {
+                case Candidate.Valid valid -> {
+                    if (!continuesEvent) {
+                        items.add(new Item(valid.event().summary()));
+                    }
+                    addVerdicts(items.get(items.size() - 1), valid);
                 }
-                addVerdicts(items.get(items.size() - 1), valid);
-            } else if (candidate instanceof Candidate.Invalid invalid) {
-                Item item = new Item(invalid.result().event());
-                item.isInvalid = true;
-                item.violations.addAll(invalid.result().violations());
-                items.add(item);
+                case Candidate.Invalid invalid -> {
+                    Item item = new Item(invalid.result().event());
+                    item.isInvalid = true;
+                    item.violations.addAll(invalid.result().violations());
+                    items.add(item);
+                }
             }
             continuesEvent = false;
         }

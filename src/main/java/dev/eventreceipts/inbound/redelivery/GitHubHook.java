@@ -160,18 +160,17 @@ final class GitHubHook {
         } else {
             return Duration.ZERO;
         }
-        return Duration.ofSeconds(Math.max(0, Math.min(seconds, 3600)) + 1);
+        return Duration.ofSeconds(Math.clamp(seconds, 0, 3600) + 1);
     }
 
     private static void requireSuccess(int status, String request) {
         if (status / 100 != 2) {
-            String advice =
-                    switch (status) {
-                        case 301, 302, 307, 308 -> " If the repository was renamed or moved, change redelivery.url.";
-                        case 401 -> " Replace redelivery.token, which is wrong or has expired.";
-                        case 403, 404 -> " Check redelivery.url, and that the token may read and write webhooks.";
-                        default -> "";
-                    };
+            String advice = switch (status) {
+                case 301, 302, 307, 308 -> " If the repository was renamed or moved, change redelivery.url.";
+                case 401 -> " Replace redelivery.token, which is wrong or has expired.";
+                case 403, 404 -> " Check redelivery.url, and that the token may read and write webhooks.";
+                default -> "";
+            };
             throw new Failure("GitHub answered %s to the request to %s.%s".formatted(status, request, advice));
         }
     }

@@ -1,6 +1,5 @@
 package dev.eventreceipts.inbound.redelivery;
 
-import org.springframework.jdbc.core.SimplePropertyRowMapper;
 import static dev.eventreceipts.support.database.SqlValues.timestamp;
 
 import dev.eventreceipts.core.detection.Finding;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.SimplePropertyRowMapper;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;
 

@@ -324,9 +324,10 @@ final class Comparison {
     }
 
     private static Sample sample(ValidEvent event, String href, @Nullable String now, Verdict then) {
-        return then instanceof Verdict.Accepted accepted
-                ? new Sample(event.summary(), href, now, accepted.projection(), null)
-                : new Sample(event.summary(), href, now, null, ((Verdict.Rejected) then).violations());
+        return switch (then) {
+            case Verdict.Accepted accepted -> new Sample(event.summary(), href, now, accepted.projection(), null);
+            case Verdict.Rejected rejected -> new Sample(event.summary(), href, now, null, rejected.violations());
+        };
     }
 
     CompatibilityReport report() {

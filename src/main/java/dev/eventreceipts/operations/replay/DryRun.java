@@ -123,7 +123,7 @@ public final class DryRun {
             }
             responses.add(new RecordingResult(result.event(), result.receipts(), rejections));
         }
-        return new Result(responses, ((ReadResult.Valid) input.read()).batch());
+        return new Result(responses, input.read().batch());
     }
 
     /**

@@ -191,12 +191,11 @@ class Eraser {
      * @return false if there are too many to search them all, or if the time is up
      */
     boolean searchUndelivered(Table table, Findings found, Duration time) {
-        List<UUID> ids =
-                switch (table) {
-                    case EVENTS -> messageRetention.findUnfinished(CappedCount.LIMIT);
-                    case REJECTIONS -> rejectionRetention.findOpenIds(CappedCount.LIMIT);
-                    default -> List.of();
-                };
+        List<UUID> ids = switch (table) {
+            case EVENTS -> messageRetention.findUnfinished(CappedCount.LIMIT);
+            case REJECTIONS -> rejectionRetention.findOpenIds(CappedCount.LIMIT);
+            default -> List.of();
+        };
         Deadline deadline = Deadline.after(time);
         for (int start = 0; start < ids.size(); start += LARGE_ROWS) {
             List<UUID> some = ids.subList(start, Math.min(ids.size(), start + LARGE_ROWS));

@@ -148,14 +148,13 @@ record SearchText(int length, short checksum, String salt, String hash) {
 
     private static String unescape(MatchResult escape) {
         String code = escape.group(1);
-        char character =
-                switch (code.charAt(0)) {
-                    case 'u' -> (char) Integer.parseInt(code.substring(1), 16);
-                    case 'n' -> '\n';
-                    case 'r' -> '\r';
-                    case 't' -> '\t';
-                    default -> code.charAt(0);
-                };
+        char character = switch (code.charAt(0)) {
+            case 'u' -> (char) Integer.parseInt(code.substring(1), 16);
+            case 'n' -> '\n';
+            case 'r' -> '\r';
+            case 't' -> '\t';
+            default -> code.charAt(0);
+        };
         return Matcher.quoteReplacement(String.valueOf(character));
     }
 

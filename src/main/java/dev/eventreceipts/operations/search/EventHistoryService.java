@@ -13,7 +13,6 @@ import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -77,7 +76,7 @@ public class EventHistoryService {
         EventSummary event = recorded.isEmpty()
                 ? rejected.get(0).event()
                 : recorded.get(0).event().summary();
-        return new History(event, loadContents(recorded), reverse(recorded), reverse(rejected));
+        return new History(event, loadContents(recorded), recorded.reversed(), rejected.reversed());
     }
 
     /** Finds the rejections whose input an operator has recorded as this event. They have the provider's own id. */
@@ -104,7 +103,7 @@ public class EventHistoryService {
 
     private List<RecordedEvent> loadContents(List<StoredReceipt> newestFirst) {
         Set<Long> seen = new HashSet<>();
-        return reverse(newestFirst).stream()
+        return newestFirst.reversed().stream()
                 .sorted(Comparator.comparing(receipt -> receipt.event().dataRemoved()))
                 .filter(receipt -> seen.add(receipt.event().contentHash()))
                 .flatMap(receipt -> receipts.findById(receipt.id()).stream())
@@ -127,11 +126,5 @@ public class EventHistoryService {
                 .where(RecordedEvent.isAbout("", source, id))
                 .read(LARGEST_PAGE)
                 .items();
-    }
-
-    private static <T> List<T> reverse(List<T> rows) {
-        List<T> reversed = new ArrayList<>(rows);
-        Collections.reverse(reversed);
-        return reversed;
     }
 }

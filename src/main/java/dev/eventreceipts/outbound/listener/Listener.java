@@ -185,14 +185,14 @@ final class Listener implements Handler {
             throw new NonRetryableEventException(
                     name() + " has no method for the dataschema with which this event was recorded.");
         }
-        Verdict verdict = contract.verdictOnRecorded(event, input.storedProjection());
-        if (verdict instanceof Verdict.Rejected rejected) {
-            throw new NonRetryableEventException(rejected.violations().get(0).detail());
-        }
-        Verdict.Accepted accepted = (Verdict.Accepted) verdict;
-        if (accepted.isFiltered()) {
-            throw new NonRetryableEventException(name() + " now handles only events with " + accepted.filteredBy());
-        }
-        return new ListenerMethod.Accepted(receipt, event, accepted);
+        return switch (contract.verdictOnRecorded(event, input.storedProjection())) {
+            case Verdict.Rejected rejected ->
+                throw new NonRetryableEventException(
+                        rejected.violations().get(0).detail());
+            case Verdict.Accepted skipped
+            when skipped.isFiltered() ->
+                throw new NonRetryableEventException(name() + " now handles only events with " + skipped.filteredBy());
+            case Verdict.Accepted accepted -> new ListenerMethod.Accepted(receipt, event, accepted);
+        };
     }
 }

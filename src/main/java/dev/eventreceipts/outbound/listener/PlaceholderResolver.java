@@ -2,7 +2,6 @@ package dev.eventreceipts.outbound.listener;
 
 import dev.eventreceipts.WebhookListener;
 import java.util.Collection;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.springframework.beans.BeansException;

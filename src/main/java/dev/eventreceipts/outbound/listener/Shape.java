@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JavaType;
@@ -158,6 +157,8 @@ record Shape(
     }
 
     Optional<Property> findProperty(Predicate<Property> condition) {
-        return properties == null ? Optional.empty() : properties.stream().filter(condition).findFirst();
+        return properties == null
+                ? Optional.empty()
+                : properties.stream().filter(condition).findFirst();
     }
 }

@@ -140,7 +140,8 @@ final class TopicSender implements Sender {
         return key.equals(received) ? event.recordKey() : utf8(key);
     }
 
-    static ProducerRecord<byte @Nullable [], byte @Nullable []> toRecord(String topic, byte @Nullable [] key, ValidEvent event) {
+    static ProducerRecord<byte @Nullable [], byte @Nullable []> toRecord(
+            String topic, byte @Nullable [] key, ValidEvent event) {
         Delivery message = CloudEventWriter.needsStructuredMode(event.datacontenttype())
                 ? CloudEventWriter.toDelivery(event, null)
                 : CloudEventWriter.toUnencodedDelivery(event);

@@ -108,7 +108,7 @@ final class LeasePlanner {
 
     /** Limits later batches to the number of messages that the handler can process in time. */
     synchronized void limitBatches(long fitting) {
-        batchLimit = (int) Math.max(1, Math.min(fitting, batchSize));
+        batchLimit = Math.clamp(fitting, 1, batchSize);
     }
 
     synchronized int batchLimit() {

@@ -1,6 +1,5 @@
 package dev.eventreceipts.outbound.worker;
 
-import java.util.stream.Stream;
 import dev.eventreceipts.outbound.outbox.Attempt;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import java.time.Duration;
@@ -11,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The messages of one consumer that this instance has in memory. {@link LeaseManager} adds them, {@link SenderPool}

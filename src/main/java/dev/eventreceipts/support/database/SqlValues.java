@@ -1,6 +1,5 @@
 package dev.eventreceipts.support.database;
 
-import org.springframework.jdbc.core.RowMapper;
 import java.lang.reflect.Array;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.support.SqlArrayValue;
 
 /** Converts between Java values and what both databases accept and return. */

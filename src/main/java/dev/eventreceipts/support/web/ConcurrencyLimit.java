@@ -30,7 +30,7 @@ class ConcurrencyLimit implements HandlerInterceptor {
 
     /** @param heap in bytes */
     ConcurrencyLimit(long heap, Duration timeout) {
-        int permits = (int) Math.max(MIN_REQUESTS, Math.min(heap / HEAP_PER_REQUEST, 1_000));
+        int permits = Math.clamp(heap / HEAP_PER_REQUEST, MIN_REQUESTS, 1_000);
         this.running = new Semaphore(permits, true);
         this.runningForViewers = new Semaphore(permits - permits / 4, true);
         this.timeout = timeout;

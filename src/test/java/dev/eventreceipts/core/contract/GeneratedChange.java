@@ -326,19 +326,17 @@ final class GeneratedChange {
                 .datacontenttype("application/json")
                 .data(data.toString().getBytes(UTF_8))
                 .json(data);
-        EventBuilder named =
-                switch (naming) {
-                    case NUMBER -> event.schemaVersion(JsonValues.parse(Integer.toString(version)));
-                    case NAME, PATTERN -> event.schemaVersion(StringNode.valueOf("v" + version + ".0"));
-                    case DATASCHEMA -> event.dataschema("urn:paid:" + version);
-                    case DATASCHEMA_OF_NEW_VERSION_ONLY ->
-                        event.dataschema(version == 1 ? null : "urn:paid:" + version);
-                    case TYPE -> event.type(version == 1 ? "paid" : "paid.v" + version);
-                    case AVRO_ID ->
-                        event.datacontenttype("application/avro")
-                                .data(toAvro(data, version))
-                                .json(MissingNode.getInstance());
-                };
+        EventBuilder named = switch (naming) {
+            case NUMBER -> event.schemaVersion(JsonValues.parse(Integer.toString(version)));
+            case NAME, PATTERN -> event.schemaVersion(StringNode.valueOf("v" + version + ".0"));
+            case DATASCHEMA -> event.dataschema("urn:paid:" + version);
+            case DATASCHEMA_OF_NEW_VERSION_ONLY -> event.dataschema(version == 1 ? null : "urn:paid:" + version);
+            case TYPE -> event.type(version == 1 ? "paid" : "paid.v" + version);
+            case AVRO_ID ->
+                event.datacontenttype("application/avro")
+                        .data(toAvro(data, version))
+                        .json(MissingNode.getInstance());
+        };
         return named.build();
     }
 

@@ -38,7 +38,7 @@ class JsonValuesTests {
     }
 
     @ParameterizedTest
-    @CsvSource({"998, e5", "1000, ''", "994, e-1000", "2, e2147483647"})
+    @CsvSource({"998, e5", "1000, ''", "994, e-1000", "2, e2147483647", "600, e2147483647"})
     void everyNumberThatIsAcceptedCanBeComparedOnceItIsStored(int digits, String exponent) {
         String received = "{\"amount\":" + "7".repeat(digits) + exponent + "}";
         String stored = Objects.requireNonNull(StrictJson.parse(received.getBytes(StandardCharsets.UTF_8)))

@@ -484,13 +484,12 @@ class IncidentRecoveryIntegrationTests {
         } else if (behaviour == Billing.WORKS || behaviour == Billing.FAILS_AFTER_ITS_EFFECT) {
             effects.add(request.getRequestHeaders().getFirst("ce-id"));
         }
-        int status =
-                switch (behaviour) {
-                    case WORKS -> 200;
-                    case REJECTS -> 422;
-                    case IS_DOWN -> 407; // Unlike 503, this says that the event has not been processed.
-                    case FAILS_BEFORE_ITS_EFFECT, FAILS_AFTER_ITS_EFFECT -> 500;
-                };
+        int status = switch (behaviour) {
+            case WORKS -> 200;
+            case REJECTS -> 422;
+            case IS_DOWN -> 407; // Unlike 503, this says that the event has not been processed.
+            case FAILS_BEFORE_ITS_EFFECT, FAILS_AFTER_ITS_EFFECT -> 500;
+        };
         request.sendResponseHeaders(status, -1);
         request.close();
     }

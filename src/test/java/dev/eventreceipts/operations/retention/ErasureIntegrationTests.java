@@ -118,14 +118,13 @@ class ErasureIntegrationTests {
             String name = newName();
             String id = ReceiverClient.newId();
             String batch = "[%s]".formatted(json(id, "charge", name).replace("filed", "unknown"));
-            Supplier<Response> delivery =
-                    switch (kind) {
-                        case "unknown" -> () -> send(id, "unknown", "charge", stripe(name));
-                        case "conflict" -> () -> send(id, "filed", "charge", stripe(name));
-                        case "invalid" -> () -> send(id, "filed", "", stripe(name));
-                        case "batch" -> () -> running.client().post("/events", BATCH, batch);
-                        default -> () -> running.client().post("/events", BATCH, batch.replace("charge", ""));
-                    };
+            Supplier<Response> delivery = switch (kind) {
+                case "unknown" -> () -> send(id, "unknown", "charge", stripe(name));
+                case "conflict" -> () -> send(id, "filed", "charge", stripe(name));
+                case "invalid" -> () -> send(id, "filed", "", stripe(name));
+                case "batch" -> () -> running.client().post("/events", BATCH, batch);
+                default -> () -> running.client().post("/events", BATCH, batch.replace("charge", ""));
+            };
             if (kind.equals("conflict")) {
                 send(id, "filed", "charge", stripe("somebody else"));
             }
