@@ -10,7 +10,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 @FunctionalInterface
 public interface SettingOverrides {
 
-    SettingOverrides NONE = (key, value, settings) -> value;
+    SettingOverrides NONE = (_, value, _) -> value;
 
     /**
      * Returns the value to use. It is called for each setting that is set, and then for the record that holds it.

@@ -25,7 +25,7 @@ final class AttemptTimeline {
         boolean isRepaired = MessageState.FINISHED.contains(message.state());
         List<PastAttempt> newestFirst = message.history();
         for (List<PastAttempt> run : groupEqualFailures(newestFirst)) {
-            PastAttempt newest = run.get(0);
+            PastAttempt newest = run.getFirst();
             isRepaired |= newest.delivered();
             Instant at = Collections.max(List.of(newest.at(), recordedAt));
             String millis = newest.millis() == null ? "" : String.format(Locale.US, " (%,d ms)", newest.millis());
@@ -46,8 +46,7 @@ final class AttemptTimeline {
 
     /** A run that reaches the end of a full history may have had more attempts. */
     private static String describeCount(List<PastAttempt> run, List<PastAttempt> history) {
-        boolean mayBeMore =
-                history.size() == OutboxMessage.MAX_HISTORY && run.contains(history.get(history.size() - 1));
+        boolean mayBeMore = history.size() == OutboxMessage.MAX_HISTORY && run.contains(history.getLast());
         return (mayBeMore ? "At least " : "") + TextFormatter.quantity(run.size(), "attempt");
     }
 
@@ -57,7 +56,7 @@ final class AttemptTimeline {
             if (i == 0 || !areEqualFailures(attempts.get(i - 1), attempts.get(i))) {
                 runs.add(new ArrayList<>());
             }
-            runs.get(runs.size() - 1).add(attempts.get(i));
+            runs.getLast().add(attempts.get(i));
         }
         return runs;
     }

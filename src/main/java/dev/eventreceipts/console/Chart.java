@@ -124,7 +124,7 @@ record Chart(Axis axis, List<Layer> layers, List<Bar> bars) {
     record Bar(int interval, List<Segment> segments) {
 
         public long total() {
-            return segments.get(segments.size() - 1).top;
+            return segments.getLast().top;
         }
     }
 

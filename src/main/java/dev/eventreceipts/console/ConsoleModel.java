@@ -72,7 +72,7 @@ class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
         if (format != null && page.getModel().get("listing") instanceof Listing<?> listing) {
             String name = String.valueOf(page.getViewName());
             ExportAudit.Export export = exports.record();
-            page.setView((model, in, out) -> export.send(() -> listing.export(name, format.equals("csv"), json, out)));
+            page.setView((_, _, out) -> export.send(() -> listing.export(name, format.equals("csv"), json, out)));
         }
     }
 

@@ -59,7 +59,7 @@ record EventPageModel(
         if (opened != null && opened.isRecordedAsNew()) {
             return "Recorded as a new event for " + opened.consumer();
         }
-        EventRow row = outcomes.get(0);
+        EventRow row = outcomes.getFirst();
         String consumer = Objects.requireNonNullElse(row.consumer(), "the receiver");
         return switch (row.outcome()) {
             case FAILED -> "Failed in " + consumer;
@@ -93,7 +93,7 @@ record EventPageModel(
 
     /** The name of the producer, or else the event's source. */
     public String sender() {
-        return Stream.of(outcomes.get(0).producer(), event().source())
+        return Stream.of(outcomes.getFirst().producer(), event().source())
                 .filter(StringUtils::hasLength)
                 .findFirst()
                 .orElse("an unknown source");
@@ -125,7 +125,7 @@ record EventPageModel(
 
     public DecisionButtons buttonsFor(ShownMessage shown) {
         OutboxMessage message = shown.message;
-        boolean isMain = shown.equals(messages.get(0));
+        boolean isMain = shown.equals(messages.getFirst());
         // With the order once, a failed event that has had its effect must be confirmed, or its copy would run.
         boolean mayConfirm = shown.isPaused || (shown.skipsCopies && message.outcome() == EventOutcome.FAILED);
         return new DecisionButtons(
@@ -149,7 +149,7 @@ record EventPageModel(
                     .propertyStream()
                     .limit(MAX_VALUES)
                     .forEach(field -> byConsumer
-                            .computeIfAbsent(receipt.consumer(), consumer -> new LinkedHashMap<>())
+                            .computeIfAbsent(receipt.consumer(), _ -> new LinkedHashMap<>())
                             .put(
                                     field.getKey(),
                                     StringUtils.truncate(field.getValue().toString(), 300)));
@@ -300,11 +300,11 @@ record EventPageModel(
             List<OpenRejection> rejections, boolean isOpened, List<PayloadComparison.Conflict> conflicts) {
 
         public UUID id() {
-            return rejections.get(0).rejection.id();
+            return rejections.getFirst().rejection.id();
         }
 
         public String heading() {
-            if (rejections.get(0).rejection.isUnhandled()) {
+            if (rejections.getFirst().rejection.isUnhandled()) {
                 return "It is stored in case a consumer subscribes later";
             }
             String names = consumers().isEmpty() ? "the receiver" : consumers();

@@ -95,7 +95,7 @@ class EventTimeline {
         String producer = Stream.concat(
                         history.rejections().stream().flatMap(rejection -> Stream.ofNullable(rejection.producer())),
                         receipts.stream().flatMap(receipt -> Stream.ofNullable(receipt.producer())))
-                .reduce("The producer", (earlier, later) -> later);
+                .reduce("The producer", (_, later) -> later);
         Instant first = Collections.min(Stream.concat(
                         history.rejections().stream().map(Rejection::firstSeenAt),
                         history.events().stream().map(RecordedEvent::arrivedAt))
@@ -224,7 +224,7 @@ class EventTimeline {
         String style = "sent";
         String note = rejection.reason();
         if (!undoneClosings.isEmpty()) {
-            at = Collections.max(List.of(at, undoneClosings.get(0))); // The two clocks may differ by a second.
+            at = Collections.max(List.of(at, undoneClosings.getFirst())); // The two clocks may differ by a second.
             style = styleOf(rejection);
             note = undoneClosings.size() == 1
                     ? REOPENED

@@ -277,7 +277,7 @@ class IncidentDiagnosis {
             Group group, Forecast forecast, ConsumerContract contract, Violation present, ValidEvent event) {
         List<Violation> violations =
                 contract.verdict(event) instanceof Verdict.Rejected rejected ? rejected.violations() : List.of(present);
-        Violation why = violations.get(0);
+        Violation why = violations.getFirst();
         boolean byCondition = contract.isCausedByCondition(why, event);
         boolean byProducer = List.of(Reason.MISSING_DATA_FIELD, Reason.INVALID_DATA_FIELD, Reason.MISSING_KEY)
                         .contains(why.reason())

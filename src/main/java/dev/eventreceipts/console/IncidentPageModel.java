@@ -52,7 +52,7 @@ record IncidentPageModel(
     public String title() {
         return groups.isEmpty()
                 ? Objects.requireNonNull(incident).title()
-                : groups.get(0).title();
+                : groups.getFirst().title();
     }
 
     public boolean isOpen() {

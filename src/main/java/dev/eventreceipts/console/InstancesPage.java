@@ -38,7 +38,7 @@ class InstancesPage {
         Map<String, List<Integer>> owners = new TreeMap<>();
         for (int number = 1; number <= running.size(); number++) {
             for (String item : listConfigured(running.get(number - 1).metadata())) {
-                owners.computeIfAbsent(item, key -> new ArrayList<>()).add(number);
+                owners.computeIfAbsent(item, _ -> new ArrayList<>()).add(number);
             }
         }
         owners.values().removeIf(numbers -> numbers.size() == running.size());

@@ -131,13 +131,13 @@ class PayloadComparison {
             receipts.findById(Ids.receiptId(event.source(), event.id(), consumer))
                     .ifPresentOrElse(
                             receipt -> byContent
-                                    .computeIfAbsent(receipt.event().contentHash(), hash -> new ArrayList<>())
+                                    .computeIfAbsent(receipt.event().contentHash(), _ -> new ArrayList<>())
                                     .add(receipt),
                             () -> conflicts.add(new Conflict(List.of(consumer), null)));
         }
         for (List<StoredReceipt> recorded : byContent.values()) {
             List<String> names = recorded.stream().map(StoredReceipt::consumer).toList();
-            RecordedEvent content = recorded.get(0).event();
+            RecordedEvent content = recorded.getFirst().event();
             PayloadDiff.Table table =
                     content.dataRemoved() ? null : compareContents(content.toValidEvent(), event, producer, names);
             conflicts.add(new Conflict(names, table));

@@ -127,7 +127,7 @@ class ProducerPages {
                     .addAttribute("unhandled", page.items())
                     .addAttribute("next", OverviewPage.nextPageUrl(page));
         } else if (producers.all().isEmpty()) {
-            model.addAttribute("setup", describeAll().get(0));
+            model.addAttribute("setup", describeAll().getFirst());
         }
         return "producer";
     }

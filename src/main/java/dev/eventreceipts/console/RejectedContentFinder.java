@@ -103,7 +103,7 @@ class RejectedContentFinder {
                 .flatMap(open -> Stream.ofNullable(open.rejection().consumer()))
                 .distinct()
                 .toList();
-        Rejection first = rejections.get(0);
+        Rejection first = rejections.getFirst();
         ValidEvent event = inConflict.isEmpty() ? null : diagnosis.readEvent(first);
         return new RejectedContent(
                 described,

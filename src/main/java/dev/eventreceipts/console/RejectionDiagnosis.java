@@ -71,7 +71,7 @@ class RejectionDiagnosis {
         JsonNode body = StrictJson.parse(input.body());
         if ((reason == Reason.INVALID_DATA_FIELD || reason == Reason.DATA_VIOLATES_SCHEMA)
                 && validation.validate(loaded) instanceof ReadResult.Valid valid) {
-            ValidEvent event = valid.events().get(0).event();
+            ValidEvent event = valid.events().getFirst().event();
             Map<String, JsonPointer> pointers = new HashMap<>(Map.of(location, JsonPointer.compile(location)));
             var consumer = contracts.freshIfAvailable().find(String.valueOf(rejection.consumer()));
             consumer.map(contract -> PayloadComparison.fieldsByPointer(contract, event))
@@ -90,7 +90,7 @@ class RejectionDiagnosis {
     @Nullable
     ValidEvent readEvent(Rejection rejection) {
         List<ReadResult.Item> events = validation.validate(withInput(rejection)).events();
-        return events.size() == 1 ? events.get(0).event() : null;
+        return events.size() == 1 ? events.getFirst().event() : null;
     }
 
     /** Loads a rejection again with its input, which listings leave out. */

@@ -63,7 +63,7 @@ record TypeSummary(
                 type.type(),
                 type.events(),
                 type.consumers(),
-                latestFirst.get(0).lastSeenAt(),
+                latestFirst.getFirst().lastSeenAt(),
                 versions,
                 shown,
                 latestFirst.size() - shown.size());

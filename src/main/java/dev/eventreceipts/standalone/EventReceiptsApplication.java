@@ -60,7 +60,7 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
     WebServerFactoryCustomizer<ConfigurableWebServerFactory> listeningAddress(
             SettingsBinder settings, ServerProperties server, ObjectProvider<ManagementServerProperties> management) {
         if (settings.hasCredentials()) {
-            return factory -> {};
+            return _ -> {};
         }
         InetAddress address = requireLoopback(settings, "server.address", server.getAddress());
         management.ifAvailable(actuator ->
@@ -110,7 +110,7 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
     /** Keeps Spring MVC from starting Hibernate Validator. It is on the class path only because of springdoc. */
     @Override
     public Validator getValidator() {
-        return Validator.forInstanceOf(Void.class, (value, errors) -> {});
+        return Validator.forInstanceOf(Void.class, (_, _) -> {});
     }
 
     @Bean("/")
@@ -139,7 +139,7 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
      */
     @Bean
     ApplicationListener<ApplicationReadyEvent> watchTomcat(ObjectProvider<ReceiverContext> receiver) {
-        return ready -> Thread.getAllStackTraces().keySet().stream()
+        return _ -> Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().matches("https?-.*-(Acceptor|Poller)"))
                 .forEach(receiver.getObject().context().getBean(VitalThreadMonitor.class)::watch);
     }
@@ -151,7 +151,7 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
     @Bean
     static ObservationPredicate unobservedRequests(ObjectProvider<ReceiverContext> provider) {
         SingletonSupplier<ReceiverContext> receiver = SingletonSupplier.of(provider::getObject);
-        return (name, context) -> !(context instanceof ServerRequestObservationContext server
+        return (_, context) -> !(context instanceof ServerRequestObservationContext server
                 && server.getCarrier() != null
                 && (receiver.obtain().router().isDelivery(server.getCarrier()) || isPolling(server.getCarrier())));
     }
@@ -168,7 +168,7 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
     @Bean
     static ObservationPredicate spansOnlyIfExported(ListableBeanFactory beans) {
         boolean isExported = exportsTraces(beans);
-        return (name, context) -> isExported || !name.startsWith(EventSpan.PREFIX);
+        return (name, _) -> isExported || !name.startsWith(EventSpan.PREFIX);
     }
 
     /**

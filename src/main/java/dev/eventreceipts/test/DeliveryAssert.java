@@ -31,7 +31,7 @@ public final class DeliveryAssert extends AbstractAssert<DeliveryAssert, Deliver
      * @return this assertion
      */
     public DeliveryAssert isDeliveredTo(String listener, String... others) {
-        expect(listener, Kind.DELIVERED, "", outcome -> true);
+        expect(listener, Kind.DELIVERED, "", _ -> true);
         List.of(others).forEach(this::isDeliveredTo);
         return this;
     }
@@ -52,7 +52,7 @@ public final class DeliveryAssert extends AbstractAssert<DeliveryAssert, Deliver
      * @return this assertion
      */
     public DeliveryAssert isFilteredBy(String listener) {
-        return expect(listener, Kind.FILTERED, "", outcome -> true);
+        return expect(listener, Kind.FILTERED, "", _ -> true);
     }
 
     /**
@@ -63,7 +63,7 @@ public final class DeliveryAssert extends AbstractAssert<DeliveryAssert, Deliver
      * @return this assertion
      */
     public DeliveryAssert isSupersededFor(String listener) {
-        return expect(listener, Kind.SUPERSEDED, "", outcome -> true);
+        return expect(listener, Kind.SUPERSEDED, "", _ -> true);
     }
 
     /**
@@ -123,7 +123,7 @@ public final class DeliveryAssert extends AbstractAssert<DeliveryAssert, Deliver
      * @return this assertion
      */
     public DeliveryAssert isPostponedBy(String listener) {
-        return expect(listener, Kind.POSTPONED, "", outcome -> true);
+        return expect(listener, Kind.POSTPONED, "", _ -> true);
     }
 
     private DeliveryAssert expectReason(String listener, Kind kind, String reason) {

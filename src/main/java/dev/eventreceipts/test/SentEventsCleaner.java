@@ -28,7 +28,7 @@ final class SentEventsCleaner implements TestExecutionListener {
     static void register(TestedReceiver receiver, UUID receipt) {
         Map<TestedReceiver, Set<UUID>> sent = SENT.get();
         if (sent != null) {
-            sent.computeIfAbsent(receiver, key -> ConcurrentHashMap.newKeySet()).add(receipt);
+            sent.computeIfAbsent(receiver, _ -> ConcurrentHashMap.newKeySet()).add(receipt);
         }
     }
 

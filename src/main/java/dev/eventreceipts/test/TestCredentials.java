@@ -52,7 +52,7 @@ final class TestCredentials implements SettingOverrides {
     public Object override(ConfigurationPropertyName key, Object value, Binder settings) {
         if (value instanceof ProducerProperties properties) {
             Map<String, Entry> producers = new LinkedHashMap<>(properties.producers());
-            producers.replaceAll((name, producer) -> withTestersCredentials(producer));
+            producers.replaceAll((_, producer) -> withTestersCredentials(producer));
             return new ProducerProperties(producers, properties.topics());
         }
         if (value instanceof List<?> values) {
@@ -105,7 +105,7 @@ final class TestCredentials implements SettingOverrides {
         List<String> signingKeys = new ArrayList<>(producer.signingKeys());
         List<String> secrets = new ArrayList<>(producer.secrets());
         if (producer.needsToken() || !producer.hasCredentials()) { // The token stands in for a broker.
-            hashes.add(hash(tokens.computeIfAbsent(producer.name(), name -> randomText())));
+            hashes.add(hash(tokens.computeIfAbsent(producer.name(), _ -> randomText())));
         }
         if (!signingKeys.isEmpty()) {
             keys.put(producer.name(), findOrAddKey(StandardWebhooks.DEFINITION, signingKeys));

@@ -110,7 +110,7 @@ public final class AttributeSyntax {
     private static @Nullable URI parseUri(String text) {
         try {
             return URI_REFERENCE.matcher(text).matches() ? new URI(text) : null;
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             return null;
         }
     }

@@ -105,7 +105,8 @@ public final class CloudEventReader {
         }
         List<String> contentTypes = delivery.headers("Content-Type");
         // In a header, a tab is white space (RFC 9110 section 5.6.3). An attribute must not contain one.
-        String contentType = contentTypes.isEmpty() ? null : contentTypes.get(0).replace('\t', ' ');
+        String contentType =
+                contentTypes.isEmpty() ? null : contentTypes.getFirst().replace('\t', ' ');
         if (hasContentEncoding(delivery)) {
             return rejectContentEncoding(delivery, contentType);
         }
@@ -172,7 +173,7 @@ public final class CloudEventReader {
             return result;
         }
         List<Violation> violations = new ArrayList<>(invalid.violations());
-        violations.set(0, violations.get(0).withAdvice(advice));
+        violations.set(0, violations.getFirst().withAdvice(advice));
         return new Invalid(violations, invalid.event());
     }
 
@@ -223,7 +224,7 @@ public final class CloudEventReader {
         List<BatchItem> batch = StrictJson.parseBatch(delivery.body(), CloudEventReader::readArray);
         RawEvent event = batch == null || batch.isEmpty()
                 ? StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readObject)
-                : batch.get(0).event();
+                : batch.getFirst().event();
         if (event == null || event.isMissing("specversion")) {
             return null;
         }

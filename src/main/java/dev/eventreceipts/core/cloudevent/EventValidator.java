@@ -226,7 +226,7 @@ final class EventValidator {
                 extensions.put(name, value);
             }
         });
-        extensions.computeIfAbsent(ValidEvent.PARTITION_KEY, name -> ValidEvent.toPartitionKey(recordKey));
+        extensions.computeIfAbsent(ValidEvent.PARTITION_KEY, _ -> ValidEvent.toPartitionKey(recordKey));
         return Collections.unmodifiableMap(extensions);
     }
 
@@ -351,7 +351,7 @@ final class EventValidator {
         BigDecimal number = node.decimalValue();
         try {
             return JsonNodeFactory.instance.numberNode(number.longValueExact());
-        } catch (ArithmeticException e) {
+        } catch (ArithmeticException _) {
             // The number has a fraction or is too large for a long. A large integer is returned as it is, because
             // expanding 1e999999999 would take a billion digits.
             return number.scale() <= 0 || number.stripTrailingZeros().scale() <= 0 ? node : null;

@@ -147,7 +147,7 @@ record RawEvent(
         try {
             // Java's decoder would accept missing padding
             return text.length() % 4 == 0 ? Base64.getDecoder().decode(text) : null;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return null;
         }
     }

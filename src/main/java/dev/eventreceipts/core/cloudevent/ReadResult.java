@@ -54,7 +54,7 @@ public sealed interface ReadResult {
 
         /** Whether the reason is that the producer may not use the event's source. */
         public boolean hasForeignSource() {
-            return violations.get(0).reason() == Reason.SOURCE_NOT_ALLOWED;
+            return violations.getFirst().reason() == Reason.SOURCE_NOT_ALLOWED;
         }
     }
 }

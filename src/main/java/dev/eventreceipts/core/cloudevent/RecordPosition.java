@@ -24,9 +24,9 @@ public record RecordPosition(String topic, int partition, long offset) {
             return null;
         }
         return new RecordPosition(
-                topic.get(0),
-                Integer.parseInt(delivery.headers(PARTITION).get(0)),
-                Long.parseLong(delivery.headers(OFFSET).get(0)));
+                topic.getFirst(),
+                Integer.parseInt(delivery.headers(PARTITION).getFirst()),
+                Long.parseLong(delivery.headers(OFFSET).getFirst()));
     }
 
     List<Header> toHeaders() {

@@ -62,7 +62,7 @@ public record AcceptedVersion(
             + " versions = \"<number>\", dataschema = \"<URI>\", or { version: <number>, dataschema: \"<URI>\" } in accepts.";
 
     /** The version that a contract accepts if it lists none. */
-    public static final AcceptedVersion FIRST = fromNames(List.of("1")).get(0);
+    public static final AcceptedVersion FIRST = fromNames(List.of("1")).getFirst();
 
     /**
      * Reads a field differently from one schema version: from another location, in another unit, or with its values

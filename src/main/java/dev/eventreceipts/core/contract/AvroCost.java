@@ -39,7 +39,7 @@ final class AvroCost {
                     records++;
                 }
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Avro's parser stops at the same place, and explains the error.
         }
     }

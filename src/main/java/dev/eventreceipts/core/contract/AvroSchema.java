@@ -85,7 +85,7 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
         Schema.Parser parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
         try {
             texts.subList(0, texts.size() - 1).forEach(parser::parse);
-            return new AvroSchema(location, texts, parser.parse(texts.get(texts.size() - 1)));
+            return new AvroSchema(location, texts, parser.parse(texts.getLast()));
         } catch (RuntimeException e) { // an unknown type may be a NullPointerException
             String problem = e.getCause() instanceof JsonProcessingException invalid
                     ? invalid.getOriginalMessage()
@@ -109,7 +109,7 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
             BinaryDecoder decoder = DecoderFactory.get().binaryDecoder(data, from, data.length - from, null);
             JsonNode value = new Reader(decoder, 1_000 + 2 * data.length).read((Schema) schema, 0);
             return decoder.isEnd() ? value : null;
-        } catch (IOException | RuntimeException e) { // Avro throws many kinds for invalid data
+        } catch (IOException | RuntimeException _) { // Avro throws many kinds for invalid data
             return null;
         }
     }

@@ -71,7 +71,7 @@ public record ConsumerContract(
      */
     public static ConsumerContract combine(List<ConsumerContract> contracts) {
         return contracts
-                .get(0)
+                .getFirst()
                 .withParts(contracts.stream()
                         .flatMap(contract -> contract.parts.stream())
                         .toList());
@@ -104,7 +104,7 @@ public record ConsumerContract(
 
     /** Like {@link #verdictOnRecorded}, for a delivery that may be the retry of a recorded event. */
     public Verdict verdictOnRetry(ValidEvent event) {
-        return new ContractEvaluator(this, event, field -> true).evaluate();
+        return new ContractEvaluator(this, event, _ -> true).evaluate();
     }
 
     /**
@@ -173,7 +173,7 @@ public record ConsumerContract(
      * other producers' events.
      */
     public boolean forwards() {
-        return from.size() == 1 && (FORWARD_PREFIX + from.get(0)).equals(deliverTo);
+        return from.size() == 1 && (FORWARD_PREFIX + from.getFirst()).equals(deliverTo);
     }
 
     /** The versions that this consumer accepts for any of its types. */
@@ -238,7 +238,7 @@ public record ConsumerContract(
     }
 
     ContractPart partFor(String type, @Nullable AcceptedVersion version) {
-        ContractPart found = parts.get(0);
+        ContractPart found = parts.getFirst();
         for (ContractPart part : parts) {
             if (part.subscribesTo(type)) {
                 found = part;
@@ -277,8 +277,8 @@ public record ConsumerContract(
      * @return the problem and its fix, to follow the word "when"; empty if there is no such condition
      */
     public Optional<String> findForgottenWhen(ConsumerContract other) {
-        ContractPart own = parts.get(0);
-        ContractPart others = other.parts.get(0);
+        ContractPart own = parts.getFirst();
+        ContractPart others = other.parts.getFirst();
         if (own.when().isEmpty() == others.when().isEmpty() || !sharesEventsWith(other)) {
             return Optional.empty();
         }

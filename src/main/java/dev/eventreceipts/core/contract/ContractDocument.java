@@ -75,8 +75,8 @@ record ContractDocument(
         requireSame("/order", earlier.order(), later.order());
         requireSame("/deliver-to", earlier.deliverTo(), later.deliverTo());
         requireSame("/result-version", earlier.resultVersion(), later.resultVersion());
-        ContractPart one = earlier.parts().get(0);
-        ContractPart other = later.parts().get(0);
+        ContractPart one = earlier.parts().getFirst();
+        ContractPart other = later.parts().getFirst();
         if (earlier.overlaps(later)) {
             throw new InvalidContractException(
                     "/types",

@@ -137,7 +137,7 @@ public record Field(
         return present.stream()
                 .filter(place -> !data.at(place).isNull())
                 .findFirst()
-                .orElse(present.isEmpty() ? places.get(0) : present.get(0));
+                .orElse(present.isEmpty() ? places.getFirst() : present.getFirst());
     }
 
     /** The default for a schema version; null if that version must have the field. */

@@ -206,7 +206,7 @@ public record Ordering(
      */
     public static String join(List<String> parts) {
         if (parts.size() == 1) {
-            return parts.get(0);
+            return parts.getFirst();
         }
         return parts.stream()
                 .map(part -> part.replace("\\", "\\\\").replace("\"", "\\\""))

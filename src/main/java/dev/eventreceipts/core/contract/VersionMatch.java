@@ -32,7 +32,7 @@ record VersionMatch(JsonNode version, @Nullable AcceptedVersion accepted) {
                 .filter(version -> version.declares(event.dataschema()))
                 .toList();
         if (declaring.size() == 1) {
-            AcceptedVersion only = declaring.get(0);
+            AcceptedVersion only = declaring.getFirst();
             return new VersionMatch(
                     only.name() == null ? LongNode.valueOf(only.version()) : StringNode.valueOf(only.name()), only);
         }

@@ -187,7 +187,7 @@ public sealed interface Candidate {
         /** The reverse of {@link #withUniqueId}. Returns any other event unchanged. */
         public Valid withOriginalId() {
             return findOriginalId(event.id())
-                    .filter(id -> provider != null)
+                    .filter(_ -> provider != null)
                     .map(this::withId)
                     .filter(original -> original.withUniqueId().event.id().equals(event.id()))
                     .orElse(this);

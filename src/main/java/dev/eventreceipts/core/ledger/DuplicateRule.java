@@ -160,7 +160,7 @@ final class DuplicateRule {
     private static boolean hasPassedConditions(Verdict verdict) {
         return switch (verdict) {
             case Verdict.Rejected rejected ->
-                rejected.violations().get(0).reason() != Reason.SCHEMA_VERSION_NOT_ACCEPTED;
+                rejected.violations().getFirst().reason() != Reason.SCHEMA_VERSION_NOT_ACCEPTED;
             case Verdict.Accepted accepted -> !accepted.isFiltered();
         };
     }

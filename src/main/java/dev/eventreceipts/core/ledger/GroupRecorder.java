@@ -130,7 +130,7 @@ final class GroupRecorder {
 
     private Map<UUID, NewReceipt> proposeMissing(List<Candidate.Valid> events, KnownReceipts known) {
         Map<UUID, NewReceipt> proposed = inserter.propose(events, known, inserter::newEventKey);
-        proposed.replaceAll((receiptId, receipt) -> receipt.withMessage());
+        proposed.replaceAll((_, receipt) -> receipt.withMessage());
         return proposed;
     }
 

@@ -50,7 +50,7 @@ public class ReceiptLookup {
     }
 
     private List<Receipt> findBetween(UUID lowest, UUID highest) {
-        return jdbc.query(selectRange, (row, number) -> toReceipt(ReceiptTable.readView(row)), lowest, highest);
+        return jdbc.query(selectRange, (row, _) -> toReceipt(ReceiptTable.readView(row)), lowest, highest);
     }
 
     private static Receipt toReceipt(ReceiptView view) {

@@ -119,7 +119,7 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
             } else {
                 logRecovery();
             }
-        } catch (RuntimeException | Error e) { // Not logged here, because writeAlone logs it if it recurs.
+        } catch (RuntimeException | Error _) { // Not logged here, because writeAlone logs it if it recurs.
             group.forEach(delivery -> writeOneByOne(delivery, recorder));
         }
     }
@@ -196,7 +196,7 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
             List<RecordingResult> results =
                     writer.inTransactionWithShortLockTimeout(() -> recorder.recordDeliveries(List.of(candidate)));
             afterCommit(results, recorder);
-            return results.get(0);
+            return results.getFirst();
         } catch (DataIntegrityViolationException e) {
             if (!(candidate instanceof Candidate.Valid event)) {
                 // Not even the rejection can be stored, so the delivery must not be acknowledged.
@@ -257,7 +257,7 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
             for (Thread thread : threads) {
                 thread.join(ReceiptRepository.TIMEOUT.toMillis());
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

@@ -157,7 +157,7 @@ public class RecordedEvent implements Sized {
         return Specification.allOf(
                 Conditions.equal(event + "source", source),
                 Conditions.equal(event + "eventId", id),
-                (row, query, criteria) -> source == null || id == null
+                (row, _, criteria) -> source == null || id == null
                         ? null
                         : criteria.between(row.<UUID>get("id"), Ids.lowest(source, id), Ids.highest(source, id)));
     }

@@ -73,7 +73,7 @@ public record RecordingResult(
     /** The state in the response. If any consumer rejects the event, the whole delivery counts as rejected. */
     public DeliveryState state() {
         if (!rejections.isEmpty()) {
-            return rejections.get(0).state();
+            return rejections.getFirst().state();
         }
         return hasEffect() ? DeliveryState.EFFECT_RECORDED : DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED;
     }
@@ -100,9 +100,9 @@ public record RecordingResult(
 
     /** Returns this rejected result with only the violation that determines the response. */
     public RecordingResult withFirstViolation() {
-        RejectionDetails first = rejections.get(0);
+        RejectionDetails first = rejections.getFirst();
         var shortened = new RejectionDetails(
-                first.state(), first.consumer(), List.of(first.violations().get(0)), first.rejectionId());
+                first.state(), first.consumer(), List.of(first.violations().getFirst()), first.rejectionId());
         return new RecordingResult(event, receipts, List.of(shortened), erased, omittedReceipts, hasOmittedEffect);
     }
 

@@ -92,7 +92,7 @@ class RenamedProviderCheck implements SmartInitializingSingleton {
 
     private void check(Provider added) {
         findAbandonedSources().forEach((source, rows) -> {
-            String removed = String.valueOf(rows.get(0).kind().producer());
+            String removed = String.valueOf(rows.getFirst().kind().producer());
             if (isNamedAfter(removed, added.definition()) || hasEventOf(rows, added.definition())) {
                 throw refuse(removed, source, added);
             }
@@ -159,7 +159,7 @@ class RenamedProviderCheck implements SmartInitializingSingleton {
                                 select event_id, type, event_time, subject, data from event_receipts_event
                                 where id = ? and data is not null and not data_removed""")
                         .param(event)
-                        .query((row, number) -> definition.couldHaveProduced(readAttributes(row), row.getBytes("data")))
+                        .query((row, _) -> definition.couldHaveProduced(readAttributes(row), row.getBytes("data")))
                         .list()
                         .contains(true));
     }
@@ -169,7 +169,7 @@ class RenamedProviderCheck implements SmartInitializingSingleton {
                         select event from event_receipts_receipt where kind = ?
                         order by kind desc, recorded_at desc, id desc fetch first 1 row only""")
                 .param(kind.id())
-                .query((row, number) -> row.getObject(1, UUID.class))
+                .query((row, _) -> row.getObject(1, UUID.class))
                 .list();
     }
 

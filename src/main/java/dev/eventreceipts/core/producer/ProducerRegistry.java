@@ -163,7 +163,7 @@ public class ProducerRegistry {
     /** The URL of each provider that has {@code forward-to}, without a tenant, by the provider's name. */
     public Map<String, String> forwardUrls() {
         Map<String, String> urls = new TreeMap<>();
-        providers().forEach(provider -> urls.computeIfAbsent(provider.name(), name -> provider.forwardUrlOf(null)));
+        providers().forEach(provider -> urls.computeIfAbsent(provider.name(), _ -> provider.forwardUrlOf(null)));
         return urls;
     }
 }

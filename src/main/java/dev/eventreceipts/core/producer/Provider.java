@@ -49,7 +49,7 @@ public record Provider(
 
     /** The {@code source} of a tenant's events. */
     public String sourceOf(@Nullable String tenant) {
-        return tenant == null ? sources.get(0) : sources.get(0) + "/" + tenant;
+        return tenant == null ? sources.getFirst() : sources.getFirst() + "/" + tenant;
     }
 
     /** The tenant that a source belongs to; empty for the provider's own source, and for those of other producers. */

@@ -51,7 +51,7 @@ final class FormConverter {
         List<String> values = fields(ByteStrings.of(form)).values().stream()
                 .flatMap(List::stream)
                 .toList();
-        byte[] only = ByteStrings.toBytes(values.size() == 1 ? values.get(0) : "");
+        byte[] only = ByteStrings.toBytes(values.size() == 1 ? values.getFirst() : "");
         JsonNode inner = StrictJson.parse(only);
         return inner != null && inner.isContainer() ? only : null;
     }
@@ -68,7 +68,7 @@ final class FormConverter {
         ObjectNode form = JsonNodeFactory.instance.objectNode();
         fields.forEach((name, values) -> {
             if (values.size() == 1) {
-                form.put(name, values.get(0));
+                form.put(name, values.getFirst());
             } else {
                 values.forEach(form.putArray(name)::add);
             }

@@ -207,7 +207,7 @@ public final class IncomingWebhook {
      */
     IncomingWebhook withSignedFields() {
         MultiValueMap<String, String> fields = FormConverter.fields(ByteStrings.of(body));
-        fields.replaceAll((name, values) -> values.stream().distinct().toList());
+        fields.replaceAll((_, values) -> values.stream().distinct().toList());
         return new IncomingWebhook(headers, query, url, FormConverter.toJson(fields), outerValues);
     }
 

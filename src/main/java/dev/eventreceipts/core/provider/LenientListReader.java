@@ -74,7 +74,7 @@ final class LenientListReader {
                 return json;
             }
             return null;
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             return null;
         }
     }

@@ -158,7 +158,7 @@ public record SignatureScheme(
             return KeyFactory.getInstance(publicKeyType())
                     .generatePublic(new X509EncodedKeySpec(
                             bytes.length == 32 ? hex.parseHex(X509_PREFIX + hex.formatHex(bytes)) : bytes));
-        } catch (IllegalArgumentException | GeneralSecurityException e) {
+        } catch (IllegalArgumentException | GeneralSecurityException _) {
             return null;
         }
     }

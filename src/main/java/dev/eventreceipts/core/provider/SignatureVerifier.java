@@ -210,7 +210,7 @@ public final class SignatureVerifier {
                 return verifier.verify(signature);
             }
             return MessageDigest.isEqual(hmac, signature);
-        } catch (IllegalArgumentException | GeneralSecurityException e) {
+        } catch (IllegalArgumentException | GeneralSecurityException _) {
             return false; // The text is not a signature at all.
         }
     }
@@ -219,7 +219,7 @@ public final class SignatureVerifier {
         try {
             Instant signedAt = signedAt(scheme, request);
             return !signedAt.isBefore(now.minus(scheme.tolerance())) && !signedAt.isAfter(now.plus(CLOCK_SKEW));
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             return false;
         }
     }
@@ -243,7 +243,7 @@ public final class SignatureVerifier {
         if (schemes.size() < 2) {
             return SchemeChoice.PRIMARY;
         }
-        SignatureScheme primary = schemes.get(0);
+        SignatureScheme primary = schemes.getFirst();
         IncomingWebhook signed = signedParts(primary, request).findFirst().orElse(request);
         Failure failure = verify(primary, signed, keys.parse(primary, secrets), Instant.EPOCH);
         return failure == null || failure.equals(EXPIRED) ? SchemeChoice.PRIMARY : SchemeChoice.OTHER;

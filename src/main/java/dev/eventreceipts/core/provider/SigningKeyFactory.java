@@ -82,7 +82,7 @@ public final class SigningKeyFactory {
                 : schemes;
         return inOrder.stream()
                 .filter(scheme -> !scheme.usesPublicKey()
-                        && scheme.signsEachEvent() == inOrder.get(0).signsEachEvent())
+                        && scheme.signsEachEvent() == inOrder.getFirst().signsEachEvent())
                 .flatMap(scheme -> secrets.stream()
                         .filter(secret -> !(scheme.sendsSecret() && canMakeSignatures(secret)))
                         .flatMap(secret -> Stream.ofNullable(parse(scheme, secret))
@@ -103,7 +103,7 @@ public final class SigningKeyFactory {
      */
     boolean hasOnlyPublicKeys(List<String> secrets) {
         return secrets.isEmpty()
-                ? !schemes.isEmpty() && schemes.get(0).usesPublicKey()
+                ? !schemes.isEmpty() && schemes.getFirst().usesPublicKey()
                 : findSigningKeys(secrets, SchemeChoice.PRIMARY).findAny().isEmpty();
     }
 }

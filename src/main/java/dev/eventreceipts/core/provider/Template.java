@@ -172,7 +172,7 @@ public final class Template {
 
         @Nullable
         String fill(Function<Reference, String> values, UnaryOperator<String> escape) {
-            StringBuilder result = new StringBuilder(ByteStrings.encode(texts.get(0)));
+            StringBuilder result = new StringBuilder(ByteStrings.encode(texts.getFirst()));
             for (int i = 0; i < placeholders.size(); i++) {
                 String value = placeholders.get(i).fill(values);
                 if (value == null) {
@@ -200,7 +200,7 @@ public final class Template {
         boolean is(Kind kind) {
             return condition == null
                     && alternatives.size() == 1
-                    && alternatives.get(0).kind() == kind;
+                    && alternatives.getFirst().kind() == kind;
         }
 
         /** The value of the first alternative that has one; empty if none has. */
@@ -227,7 +227,7 @@ public final class Template {
         /** Names this placeholder in an error message, such as {@code header X-Id or X-Delivery}. */
         String describe() {
             List<String> names = alternatives.stream().map(Reference::name).toList();
-            Kind first = names.isEmpty() ? Kind.HEADER : alternatives.get(0).kind();
+            Kind first = names.isEmpty() ? Kind.HEADER : alternatives.getFirst().kind();
             boolean isValue = first == Kind.POINTER || first == Kind.PARAMETER || is(Kind.FIELDS);
             String noun = isValue ? "value " : "header ";
             return (is(Kind.BODY) ? "" : noun) + String.join(" or ", names);

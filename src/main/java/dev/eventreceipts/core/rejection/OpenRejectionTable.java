@@ -74,7 +74,7 @@ public class OpenRejectionTable {
     public List<LastRejection> findLastRejections(List<UUID> ids) {
         return jdbc.query(
                 "select id, consumer, producer, reason, last_seen_at from event_receipts_rejection where id = any(?)",
-                (row, number) -> new LastRejection(
+                (row, _) -> new LastRejection(
                         row.getObject("id", UUID.class),
                         row.getString("consumer"),
                         row.getString("producer"),

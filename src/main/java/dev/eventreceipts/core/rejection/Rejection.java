@@ -157,7 +157,7 @@ public class Rejection implements Sized {
 
     /** Why the event was rejected. */
     public Violation firstViolation() {
-        return readViolations().get(0).toViolation();
+        return readViolations().getFirst().toViolation();
     }
 
     private List<ViolationView> readViolations() {
@@ -214,7 +214,7 @@ public class Rejection implements Sized {
     public boolean isRecordedAsNew() {
         return consumer != null
                 && !receipts().isEmpty()
-                && !Ids.lowest(receipts().get(0)).equals(Ids.lowest(id));
+                && !Ids.lowest(receipts().getFirst()).equals(Ids.lowest(id));
     }
 
     public boolean wasSeenAfterClosing() {

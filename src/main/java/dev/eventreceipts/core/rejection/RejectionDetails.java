@@ -26,6 +26,6 @@ public record RejectionDetails(
 
     /** The reason of the first violation. */
     public String reason() {
-        return violations.get(0).code();
+        return violations.getFirst().code();
     }
 }

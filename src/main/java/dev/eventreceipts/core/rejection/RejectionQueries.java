@@ -77,7 +77,7 @@ public class RejectionQueries {
         List<UUID> events = jdbc.sql(
                         "select id from event_receipts_rejection where resolution = 'open' and unhandled = false and consumer is not null limit ?")
                 .param(CappedCount.LIMIT)
-                .query((row, number) -> Ids.lowest(row.getObject(1, UUID.class)))
+                .query((row, _) -> Ids.lowest(row.getObject(1, UUID.class)))
                 .list();
         return new CappedCount(events.size()).isCapped()
                 ? OptionalLong.empty()
@@ -103,7 +103,7 @@ public class RejectionQueries {
                         select id from event_receipts_rejection where resolution = 'open' and cause = ?
                         order by resolution, cause, first_seen_at limit 1""")
                 .param(cause.hash())
-                .query((row, number) -> row.getObject(1, UUID.class))
+                .query((row, _) -> row.getObject(1, UUID.class))
                 .optional();
     }
 
@@ -155,9 +155,7 @@ public class RejectionQueries {
     }
 
     private List<UUID> findIds(String select) {
-        return jdbc.sql(select)
-                .query((row, number) -> row.getObject(1, UUID.class))
-                .list();
+        return jdbc.sql(select).query((row, _) -> row.getObject(1, UUID.class)).list();
     }
 
     public List<String> findOpenTypes(Limit limit) {
@@ -165,7 +163,7 @@ public class RejectionQueries {
                         select distinct type from event_receipts_rejection
                         where resolution = 'open' and type is not null limit ?""")
                 .param(limit.max())
-                .query((row, number) -> row.getString(1))
+                .query((row, _) -> row.getString(1))
                 .list();
     }
 
@@ -264,7 +262,7 @@ public class RejectionQueries {
                         group by consumer, producer, type, source, schema_version, reason
                         order by inputs desc limit 5000""")
                 .param(newest)
-                .query((row, number) -> new SourceCount(
+                .query((row, _) -> new SourceCount(
                         row.getString(1),
                         row.getString(2),
                         row.getString(3),

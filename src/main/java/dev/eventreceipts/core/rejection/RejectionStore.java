@@ -227,8 +227,7 @@ public class RejectionStore {
                 "seen", SqlValues.array(Integer.class, seen),
                 "tombstones", SqlValues.ids(tombstoneIds));
         String select = tombstoneFinder.selectTombstones();
-        Pipeline.Result<List<UUID>> found =
-                pipeline.query(select, arrays, (row, number) -> row.getObject(1, UUID.class));
+        Pipeline.Result<List<UUID>> found = pipeline.query(select, arrays, SqlValues.ID);
         Supplier<Set<UUID>> erased = () -> {
             Set<UUID> tombstones = Set.copyOf(found.get());
             return IntStream.range(0, ids.size())

@@ -59,7 +59,7 @@ class BusinessKeyCheck implements LocalContractRegistry.HistoryCheck {
     private Optional<ConsumerContract> read(Revision revision) {
         try {
             return Optional.of(revisions.readContract(revision));
-        } catch (InvalidContractException e) { // A contract that this instance cannot read must stay replaceable.
+        } catch (InvalidContractException _) { // A contract that this instance cannot read must stay replaceable.
             return Optional.empty();
         }
     }

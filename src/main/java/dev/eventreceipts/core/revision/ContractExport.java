@@ -57,7 +57,7 @@ public record ContractExport(List<String> listeners, Map<String, String> files) 
                 throw damaged();
             }
             return export;
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             throw damaged();
         }
     }

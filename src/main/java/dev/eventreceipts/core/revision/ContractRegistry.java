@@ -130,7 +130,7 @@ public class ContractRegistry {
                 .distinct()
                 .filter(other -> !known.history(other)
                         .revisions()
-                        .get(0)
+                        .getFirst()
                         .source()
                         .origin()
                         .equals(Declaration.SAMPLE))

@@ -71,7 +71,7 @@ final class DirectoryArchive {
                 }
             });
             unpacked = new Unpacked(new DirectoryContent(Path.of(""), texts, memory), export);
-        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
+        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException _) {
             throw damaged();
         }
         if (unpacked.export() == null && !unpacked.content().hasContracts()) {

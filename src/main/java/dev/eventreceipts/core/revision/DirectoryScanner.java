@@ -71,7 +71,7 @@ final class DirectoryScanner {
     private static List<Path> list(Path parent) {
         try (Stream<Path> files = Files.list(parent)) {
             return files.filter(file -> !isHidden(file)).toList();
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException _) {
             return List.of();
         }
     }
@@ -79,7 +79,7 @@ final class DirectoryScanner {
     private static Optional<Path> realPath(Path file) {
         try {
             return Optional.of(file.toRealPath());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -105,7 +105,7 @@ final class DirectoryScanner {
                 cache.put(file, new CachedFile(real, attributes, text));
             }
             return text;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

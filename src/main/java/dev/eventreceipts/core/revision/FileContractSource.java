@@ -83,7 +83,7 @@ class FileContractSource implements ContractSource {
         URI uri = packaged.getURI();
         try {
             return Path.of(uri);
-        } catch (FileSystemNotFoundException e) { // the jar is not open yet
+        } catch (FileSystemNotFoundException _) { // the jar is not open yet
             return FileSystems.newFileSystem(uri, Map.of()).provider().getPath(uri);
         }
     }

@@ -117,7 +117,7 @@ public class InstanceTable {
         try {
             String name = System.getenv("HOSTNAME"); // A DNS lookup can take seconds.
             return name != null ? name : InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return "unknown";
         }
     }
@@ -149,7 +149,7 @@ public class InstanceTable {
         return database.reader()
                 .query(
                         SELECT,
-                        (row, number) -> new Instance(
+                        (row, _) -> new Instance(
                                 row.getObject("id", UUID.class),
                                 SqlValues.readInstant(row, "started_at"),
                                 SqlValues.readInstant(row, "heartbeat_at"),

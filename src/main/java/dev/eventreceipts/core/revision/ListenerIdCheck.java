@@ -90,6 +90,6 @@ class ListenerIdCheck implements SmartInitializingSingleton {
                         .findFirstWithHash(declaration.hash())
                         .filter(first -> declaration.isListener()
                                 && !first.source().origin().equals(declaration.origin()))
-                        .ifPresent(first -> database.runInWriteTransaction(() -> revisions.updateOrigin(declaration))));
+                        .ifPresent(_ -> database.runInWriteTransaction(() -> revisions.updateOrigin(declaration))));
     }
 }

@@ -49,7 +49,7 @@ class LocalContractRegistry implements MeterBinder, SmartInitializingSingleton {
     LocalContractRegistry(List<ContractSource> sources, HistoryCheck historyCheck) {
         this.sources = sources;
         this.historyCheck = historyCheck;
-        read(declared -> {}); // The tables may not exist yet.
+        read(_ -> {}); // The tables may not exist yet.
     }
 
     /** Runs the check early, so that startup fails before the application's runners can change anything. */

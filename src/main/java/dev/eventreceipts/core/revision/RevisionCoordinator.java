@@ -150,7 +150,7 @@ class RevisionCoordinator implements SmartLifecycle {
     ActiveRevisions freshIfAvailable() {
         try {
             return isDisconnected ? cache : readActive();
-        } catch (DatabaseUnavailableException e) {
+        } catch (DatabaseUnavailableException _) {
             return cache;
         }
     }

@@ -65,7 +65,7 @@ record RevisionRules(
                 declaredRevisions.stream().flatMap(Optional::stream).max(Comparator.comparingLong(Revision::number));
         return newest.isPresent()
                 ? follow(history, newest.get())
-                : history.active().filter(active -> seesAllInstances).flatMap(this::expire);
+                : history.active().filter(_ -> seesAllInstances).flatMap(this::expire);
     }
 
     /** Makes the newest declaration of the running instances active, unless it is active already. */

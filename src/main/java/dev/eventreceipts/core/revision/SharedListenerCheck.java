@@ -47,7 +47,7 @@ class SharedListenerCheck implements SmartInitializingSingleton {
         for (List<Instance> rivals = findRivals(); !rivals.isEmpty(); rivals = findRivals()) {
             for (Instance rival : rivals) {
                 if (rival.heartbeatAt()
-                        .isAfter(firstHeartbeats.computeIfAbsent(rival.id(), id -> rival.heartbeatAt()))) {
+                        .isAfter(firstHeartbeats.computeIfAbsent(rival.id(), _ -> rival.heartbeatAt()))) {
                     throw refuse(rival);
                 }
             }

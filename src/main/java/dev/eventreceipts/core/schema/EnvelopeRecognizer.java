@@ -51,7 +51,7 @@ final class EnvelopeRecognizer {
     private static Optional<Part> findTarget(Part part, SchemaResolver resolver) {
         try {
             return part.node().path("$ref").stringValueOpt().map(text -> resolver.resolve(part, Reference.parse(text)));
-        } catch (InvalidContractException e) { // The schema has compiled, so its draft ignores this reference.
+        } catch (InvalidContractException _) { // The schema has compiled, so its draft ignores this reference.
             return Optional.empty();
         }
     }

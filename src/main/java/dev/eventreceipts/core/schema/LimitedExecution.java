@@ -37,7 +37,7 @@ final class LimitedExecution extends ExecutionContext {
 
         @SuppressWarnings("ReferenceEquality") // The next alternative uses the same list, and may have an equal error.
         void removeLaterErrors() {
-            if (errors.size() > count && errors.get(0) == first) {
+            if (errors.size() > count && errors.getFirst() == first) {
                 errors.subList(count, errors.size()).clear();
             }
         }
@@ -73,7 +73,7 @@ final class LimitedExecution extends ExecutionContext {
         removeErrorsAfterSkip();
         for (List<Error> errors : alternatives) {
             if (!errors.isEmpty()) {
-                lastSkip = new Skip(errors, errors.get(0), errors.size());
+                lastSkip = new Skip(errors, errors.getFirst(), errors.size());
                 return true;
             }
         }

@@ -60,13 +60,13 @@ final class NetworkntValidator implements JsonSchema.Validator {
         List<Error> certain = execution.getErrors(); // The errors of an unfinished alternative are in another list.
         try {
             ValidationBudget.limit(allowance, () -> schema.validate(execution, data));
-        } catch (ValidationBudget.ExceededException | ValidationLimitExceededException e) {
+        } catch (ValidationBudget.ExceededException | ValidationLimitExceededException _) {
             if (certain.isEmpty()) {
                 return reject(TOO_MUCH_WORK, owner);
             }
-        } catch (StackOverflowError e) { // a circular reference
+        } catch (StackOverflowError _) { // a circular reference
             return reject("References cannot be followed in %s.", owner);
-        } catch (RuntimeException e) { // An error in the library must not fail the other events of a batch.
+        } catch (RuntimeException _) { // An error in the library must not fail the other events of a batch.
             return reject("The data cannot be checked against %s.", owner);
         }
         return certain.stream()

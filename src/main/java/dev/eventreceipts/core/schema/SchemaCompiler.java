@@ -44,8 +44,8 @@ final class SchemaCompiler {
     private final Queue<ReferenceValidator> unlinked = new ArrayDeque<>();
 
     private final SchemaRegistry registry = SchemaRegistry.builder()
-            .dialectRegistry((id, unused) -> dialect(SchemaDraft.find(id).orElse(SchemaDraft.DRAFT_2020)))
-            .schemaLoader(loader -> loader.allow(address -> false))
+            .dialectRegistry((id, _) -> dialect(SchemaDraft.find(id).orElse(SchemaDraft.DRAFT_2020)))
+            .schemaLoader(loader -> loader.allow(_ -> false))
             .schemaRegistryConfig(SchemaRegistryConfig.builder()
                     .regularExpressionFactory(SchemaPattern::compile)
                     .formatAssertionsEnabled(true)
@@ -81,13 +81,13 @@ final class SchemaCompiler {
         if (files.put(part.file().path(), part.file()) == null) {
             part.file().dynamicAnchors().forEach(anchor -> dynamicAnchors.put(anchor, compilePart(anchor, draft)));
         }
-        return compiled.computeIfAbsent(new Target(part, draft), target -> {
+        return compiled.computeIfAbsent(new Target(part, draft), _ -> {
             try {
                 reserve(part.node(), false);
                 SchemaSyntax.check(part, draft);
                 return registry.create(
                         new SchemaContext(dialect(draft), registry), locationOf(part), part.node(), null);
-            } catch (SchemaException | StackOverflowError e) {
+            } catch (SchemaException | StackOverflowError _) {
                 throw part.invalid("the schema is nested too deeply, or has a value that is out of range. Simplify it");
             }
         });
@@ -112,7 +112,7 @@ final class SchemaCompiler {
     private Dialect dialect(SchemaDraft draft) {
         return dialects.computeIfAbsent(
                 draft,
-                key -> SchemaDialects.create(
+                _ -> SchemaDialects.create(
                         draft,
                         Stream.of("$ref", "$dynamicRef", "$recursiveRef")
                                 .map(name -> new ReferenceKeyword(name, draft))

@@ -88,7 +88,7 @@ final class SchemaDialects {
         Dialect standard = standard(draft);
         return Dialect.builder(draft.name(), standard)
                 .idKeyword("(none)") // SchemaFile reads the identifiers, so that each location stays a place in a file.
-                .unknownKeywordFactory((name, context) -> new AnnotationKeyword(name))
+                .unknownKeywordFactory((name, _) -> new AnnotationKeyword(name))
                 .keywords(NOT_VALIDATING.stream().map(AnnotationKeyword::new).toList())
                 .keywords(List.of(EqualityKeyword.CONST, EqualityKeyword.ENUM, EqualityKeyword.UNIQUE_ITEMS))
                 .keyword(KeywordType.DEPENDENCIES) // A file without $schema may have been written for draft 7.
@@ -103,7 +103,7 @@ final class SchemaDialects {
                     });
                     if (draft == SchemaDraft.OPENAPI_3_0) {
                         List.of("type", "enum", "allOf", "anyOf", "oneOf")
-                                .forEach(name -> keywords.computeIfPresent(name, (key, keyword) -> orNull(keyword)));
+                                .forEach(name -> keywords.computeIfPresent(name, (_, keyword) -> orNull(keyword)));
                     }
                 })
                 .formats(SchemaDialects::limitFormats)
@@ -113,7 +113,7 @@ final class SchemaDialects {
     /** The library also knows formats such as {@code phone}, which no supported draft defines. */
     private static void limitFormats(Map<String, Format> formats) {
         formats.keySet().removeIf(name -> !SHORT_FORMATS.contains(name) && !LONG_FORMATS.contains(name));
-        formats.replaceAll((name, format) -> new LimitedFormat(format));
+        formats.replaceAll((_, format) -> new LimitedFormat(format));
     }
 
     /** Charges the size of each value that a keyword checks to the {@link ValidationBudget}. */
@@ -178,7 +178,7 @@ final class SchemaDialects {
                 ValidationBudget.spendOnLinearScan(value);
                 return (value.length() <= MAX_SHORT_LENGTH || LONG_FORMATS.contains(getName()))
                         && format.matches(execution, context, withPublicDomain(value));
-            } catch (StackOverflowError e) {
+            } catch (StackOverflowError _) {
                 throw new ValidationBudget.ExceededException();
             }
         }

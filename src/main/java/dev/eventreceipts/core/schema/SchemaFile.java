@@ -245,7 +245,7 @@ public final class SchemaFile {
         String resolveAgainst(String base) {
             try {
                 return URI.create(base).resolve(address).toString();
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 return address;
             }
         }
@@ -253,7 +253,7 @@ public final class SchemaFile {
         static String decode(String text) {
             try {
                 return StringUtils.uriDecode(text, StandardCharsets.UTF_8);
-            } catch (IllegalArgumentException e) { // A percent sign stands for itself.
+            } catch (IllegalArgumentException _) { // A percent sign stands for itself.
                 return text;
             }
         }

@@ -80,7 +80,7 @@ final class SchemaParser {
             String problem = e.getOriginalMessage().replaceAll(" \\([^(]*(`|Feature).*", "");
             throw SchemaFile.unusable(
                     at == null ? path : place(path, at.getLineNr(), at.getColumnNr()), problem + ". Correct the JSON");
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException _) {
             throw SchemaFile.unusable(path, "a number is out of range. Correct the JSON");
         }
     }
@@ -107,7 +107,7 @@ final class SchemaParser {
             throw SchemaFile.unusable(place, problem + ". Correct the YAML");
         } catch (YamlEngineException e) {
             throw SchemaFile.unusable(path, e.getMessage() + ". Correct the YAML");
-        } catch (RuntimeException | StackOverflowError e) { // A file that nobody uses must not stop the others.
+        } catch (RuntimeException | StackOverflowError _) { // A file that nobody uses must not stop the others.
             throw SchemaFile.unusable(path, "the YAML cannot be read. Convert the file to JSON");
         }
     }
@@ -177,7 +177,7 @@ final class SchemaParser {
         try {
             boolean isNumber = tag.equals(Tag.INT) || tag.equals(Tag.FLOAT);
             return isNumber ? JsonValues.parse(new BigDecimal(value).toString()) : JSON.stringNode(value);
-        } catch (NumberFormatException e) { // JSON has no numbers such as .inf or 0xFF.
+        } catch (NumberFormatException _) { // JSON has no numbers such as .inf or 0xFF.
             return JSON.stringNode(value);
         }
     }

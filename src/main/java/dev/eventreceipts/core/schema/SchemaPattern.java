@@ -62,12 +62,12 @@ final class SchemaPattern {
                 ValidationBudget.spendOnLinearScan(text);
                 return linear.matcher(text).find();
             };
-        } catch (com.google.re2j.PatternSyntaxException unsupported) {
+        } catch (com.google.re2j.PatternSyntaxException _) {
             Pattern backtracking = Pattern.compile(translated);
             return text -> {
                 try {
                     return backtracking.matcher(new CountedText(text)).find();
-                } catch (StackOverflowError e) {
+                } catch (StackOverflowError _) {
                     throw new ValidationBudget.ExceededException();
                 }
             };
@@ -110,7 +110,7 @@ final class SchemaPattern {
         try {
             Pattern.compile(translate(regex));
             return true;
-        } catch (PatternSyntaxException e) {
+        } catch (PatternSyntaxException _) {
             return false;
         }
     }

@@ -89,7 +89,7 @@ final class SchemaResolver {
         Matcher standard = METASCHEMA.matcher(id);
         if (standard.matches()) {
             return metaschemas
-                    .computeIfAbsent(id, key -> readMetaschema(from, standard))
+                    .computeIfAbsent(id, _ -> readMetaschema(from, standard))
                     .whole();
         }
         String path = StringUtils.applyRelativePath(from.file().path(), Reference.decode(reference.address()));
@@ -169,7 +169,7 @@ final class SchemaResolver {
         try {
             var resource = new ClassPathResource(address.group(1), SchemaResolver.class.getClassLoader());
             return new SchemaFile(address.group(), resource.getContentAsString(StandardCharsets.UTF_8));
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw from.invalid(address.group() + " is not a standard metaschema. Correct the address");
         }
     }

@@ -90,7 +90,7 @@ public final class EventSpan {
         Map<String, String> headers = headersOfParent();
         if (!observation.isNoop()) {
             SenderContext<Map<String, String>> context =
-                    new SenderContext<>((carrier, key, value) -> headers.put(key, value), kind);
+                    new SenderContext<>((_, key, value) -> headers.put(key, value), kind);
             context.setCarrier(headers);
             handover = observation.scoped(() -> Observation.start(PREFIX + name, () -> context, registry));
         }

@@ -73,7 +73,7 @@ public class ProducerActivity implements AutoCloseable {
         List<CloudEventsProducer> senders = producers.cloudEventsProducers().stream()
                 .filter(CloudEventsProducer::hasCredentials)
                 .toList();
-        this.cloudEventsSender = senders.size() == 1 ? senders.get(0).name() : ANY_CLOUD_EVENTS_PRODUCER;
+        this.cloudEventsSender = senders.size() == 1 ? senders.getFirst().name() : ANY_CLOUD_EVENTS_PRODUCER;
         for (Producer producer : producers.all()) {
             if (producer.expectEvery() != null) {
                 expected.put(producer.name(), producer.expectEvery());
@@ -229,7 +229,7 @@ public class ProducerActivity implements AutoCloseable {
     private ProducerState lock(String producer) {
         List<ProducerState> found = select("where name = ? for update", producer);
         if (!found.isEmpty()) {
-            return found.get(0);
+            return found.getFirst();
         }
         Object[] row = {producer, SqlValues.timestamp(clock.instant())};
         database.shared()

@@ -91,7 +91,7 @@ public class Traffic {
     public static long countEvents(List<Row> rows) {
         Map<ReceiptKind, Map<String, Long>> counts = new HashMap<>();
         for (Row row : rows) {
-            counts.computeIfAbsent(row.kind().withoutConsumer(), kind -> new HashMap<>())
+            counts.computeIfAbsent(row.kind().withoutConsumer(), _ -> new HashMap<>())
                     .merge(row.kind().consumer(), row.events(), Long::sum);
         }
         return counts.values().stream()
@@ -203,7 +203,7 @@ public class Traffic {
                         select producer, consumer, filtered, max(last_at) from event_receipts_traffic
                         where period >= ? and events > 0 group by producer, consumer, filtered""")
                 .param(ReceiptKind.periodOf(now).minusMonths(1))
-                .query((row, number) -> new LastReceipt(
+                .query((row, _) -> new LastReceipt(
                         row.getString(1),
                         row.getString(2),
                         row.getBoolean(3),
@@ -222,7 +222,7 @@ public class Traffic {
                         where period >= ? and (events > 0 or %s)
                         group by period, type, producer, consumer order by min(first_at), type""".formatted(usage.hasReceiptsSql("t.id")))
                 .param(firstMonth)
-                .query((row, number) -> new RecordedType(
+                .query((row, _) -> new RecordedType(
                         row.getString(1),
                         row.getString(2),
                         row.getString(3),

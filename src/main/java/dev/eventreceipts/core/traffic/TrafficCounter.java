@@ -131,7 +131,7 @@ public class TrafficCounter implements AutoCloseable {
         receipts.forEach((receipt, kind) -> {
             committedKinds.add(kind.id());
             pendingCounts
-                    .computeIfAbsent(kind.id(), id -> new PendingCount(kind, now))
+                    .computeIfAbsent(kind.id(), _ -> new PendingCount(kind, now))
                     .add(receipt, now);
             add(Measure.ACCEPTED_BY_CONSUMER, kind.kind().consumer(), 1);
             if (kind.kind().filtered()) {
@@ -191,7 +191,7 @@ public class TrafficCounter implements AutoCloseable {
                     flushing.unlock();
                 }
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }

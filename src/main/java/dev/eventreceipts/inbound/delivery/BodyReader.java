@@ -167,9 +167,9 @@ final class BodyReader {
                 }
                 upload.add(chunk);
             }
-        } catch (SocketTimeoutException e) {
+        } catch (SocketTimeoutException _) {
             throw rejection(ProblemType.REQUEST_TIMEOUT, "The body did not arrive in time; send it again.");
-        } catch (IOException e) {
+        } catch (IOException _) {
             throw rejection(ProblemType.MALFORMED_EVENT, "The body ended before its announced end.");
         }
     }
@@ -207,7 +207,7 @@ final class BodyReader {
     private ServletInputStream open(HttpServletRequest request) throws IOException {
         try {
             return request.getInputStream();
-        } catch (IllegalStateException e) { // A filter has called getReader().
+        } catch (IllegalStateException _) { // A filter has called getReader().
             throw alreadyRead(request);
         }
     }

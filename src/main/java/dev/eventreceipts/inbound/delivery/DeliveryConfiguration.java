@@ -96,18 +96,17 @@ class DeliveryConfiguration {
      */
     @Bean
     static RouterFunction<ServerResponse> explainPostToRoot() {
-        return RouterFunctions.route(
-                request -> ProducerAuthentication.isPostToRoot(request.servletRequest()), request -> {
-                    String detail = "Send CloudEvents to %s, and the webhooks of a provider to %s."
-                            .formatted(Links.to("/events"), Links.to("/webhooks/<producer>"));
-                    return methodNotAllowed(detail, HttpMethod.GET, HttpMethod.HEAD);
-                });
+        return RouterFunctions.route(request -> ProducerAuthentication.isPostToRoot(request.servletRequest()), _ -> {
+            String detail = "Send CloudEvents to %s, and the webhooks of a provider to %s."
+                    .formatted(Links.to("/events"), Links.to("/webhooks/<producer>"));
+            return methodNotAllowed(detail, HttpMethod.GET, HttpMethod.HEAD);
+        });
     }
 
     /** Answers {@code GET /events} with 405 and the URLs at which an operator finds events. */
     @Bean
     static RouterFunction<ServerResponse> explainGetOfEvents() {
-        return RouterFunctions.route(RequestPredicates.GET("/events"), request -> {
+        return RouterFunctions.route(RequestPredicates.GET("/events"), _ -> {
             String detail =
                     "This URL only receives events. Find accepted events at %s, rejected events at %s, and everything about one event at %s."
                             .formatted(

@@ -62,7 +62,7 @@ class DeliveryMetrics {
         }
         for (RejectionDetails rejection : result.rejections()) {
             // The tag omits the attribute's or field's name, because a producer could create unlimited tag values.
-            Reason reason = rejection.violations().get(0).reason();
+            Reason reason = rejection.violations().getFirst().reason();
             count(
                     producer,
                     rejection.consumer(),

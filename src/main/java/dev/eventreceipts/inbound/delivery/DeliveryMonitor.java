@@ -103,7 +103,7 @@ class DeliveryMonitor {
             activity.recordEvent(producer);
         }
         activity.recordGap(producer, cause, arrivedAt, clock.instant());
-        if (logLimits.computeIfAbsent(producer, any -> new LogLimit()).tryAcquire()) {
+        if (logLimits.computeIfAbsent(producer, _ -> new LogLimit()).tryAcquire()) {
             log.warn("A delivery from {} was not stored, and was answered {}", producer, response);
         }
     }
@@ -179,7 +179,7 @@ class DeliveryMonitor {
         if (rejections.isEmpty()) {
             return result.hasEffect() ? Measure.ACCEPTED : Measure.DUPLICATE;
         }
-        RejectionDetails last = rejections.get(rejections.size() - 1);
+        RejectionDetails last = rejections.getLast();
         return unhandledTypes.contains(last, result.event().type(), producer) ? Measure.UNHANDLED : Measure.REJECTED;
     }
 

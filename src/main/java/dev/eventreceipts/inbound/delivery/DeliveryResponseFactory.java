@@ -56,7 +56,7 @@ public final class DeliveryResponseFactory {
     /** The response to a delivery or a replay. */
     public static ResponseEntity<Object> respond(DeliveryService.Result delivery) {
         List<RecordingResult> results = delivery.results();
-        return delivery.batch() ? batch(results) : single(results.get(0));
+        return delivery.batch() ? batch(results) : single(results.getFirst());
     }
 
     private static ResponseEntity<Object> single(RecordingResult result) {
@@ -84,7 +84,11 @@ public final class DeliveryResponseFactory {
             case EFFECT_RECORDED -> 201;
             case DUPLICATE_OR_REPLAY_SUPPRESSED -> 200;
             case REJECTED, CONTRACT_UPDATE_REQUIRED ->
-                problemTypeOf(result.rejections().get(0).violations().get(0).reason())
+                problemTypeOf(result.rejections()
+                                .getFirst()
+                                .violations()
+                                .getFirst()
+                                .reason())
                         .status();
         };
     }
@@ -120,7 +124,7 @@ public final class DeliveryResponseFactory {
      */
     static ResponseEntity<Object> respondToWebhook(List<RecordingResult> results) {
         if (results.size() == 1) {
-            return acknowledge(results.get(0));
+            return acknowledge(results.getFirst());
         }
         List<Object> items = results.stream().map(result -> body(result, null)).toList();
         DeliveryState state = results.stream()
@@ -133,7 +137,9 @@ public final class DeliveryResponseFactory {
     /** Answers 200 to a delivery whose rejections are stored. The items of a batch keep their own status. */
     static ResponseEntity<Object> acknowledge(DeliveryService.Result delivery) {
         List<RecordingResult> results = delivery.results();
-        return delivery.batch() ? json(200).body(new BatchResponse(batchItems(results))) : acknowledge(results.get(0));
+        return delivery.batch()
+                ? json(200).body(new BatchResponse(batchItems(results)))
+                : acknowledge(results.getFirst());
     }
 
     private static ResponseEntity<Object> acknowledge(RecordingResult result) {
@@ -158,8 +164,8 @@ public final class DeliveryResponseFactory {
                 .map(item -> item instanceof ProblemDetail problem ? problem.getStatus() : 200)
                 .collect(Collectors.toSet());
         if (statuses.size() == 1 && !statuses.contains(200)) {
-            RecordingResult first = results.get(0);
-            ProblemDetail problem = problem(first.rejections().get(0).violations());
+            RecordingResult first = results.getFirst();
+            ProblemDetail problem = problem(first.rejections().getFirst().violations());
             problem.setDetail("Every event of the batch is rejected; each item says why.");
             problem.setProperty("state", first.state());
             problem.setProperty("effect", results.stream().anyMatch(RecordingResult::hasEffect));
@@ -181,7 +187,7 @@ public final class DeliveryResponseFactory {
             return new Recorded(
                     status, result.state(), result.hasEffect(), result.event(), receipts, omitted, result.erased());
         }
-        RejectionDetails rejection = result.rejections().get(0);
+        RejectionDetails rejection = result.rejections().getFirst();
         ProblemDetail problem = problem(rejection.violations());
         problem.setProperty("state", rejection.state());
         problem.setProperty("effect", result.hasEffect());
@@ -200,7 +206,7 @@ public final class DeliveryResponseFactory {
     }
 
     static ProblemDetail problem(List<Violation> violations) {
-        Violation first = violations.get(0);
+        Violation first = violations.getFirst();
         return problemTypeOf(first.reason()).problem(first.detail(), first.code());
     }
 }

@@ -89,7 +89,7 @@ final class EventCheckResponseFactory {
                     if (!continuesEvent) {
                         items.add(new Item(valid.event().summary()));
                     }
-                    addVerdicts(items.get(items.size() - 1), valid);
+                    addVerdicts(items.getLast(), valid);
                 }
                 case Candidate.Invalid invalid -> {
                     Item item = new Item(invalid.result().event());
@@ -115,7 +115,7 @@ final class EventCheckResponseFactory {
             } else {
                 item.omitted++;
                 if (item.violations.isEmpty() && !violations.isEmpty()) {
-                    item.violations.add(violations.get(0));
+                    item.violations.add(violations.getFirst());
                 }
             }
         }
@@ -123,7 +123,7 @@ final class EventCheckResponseFactory {
 
     /** Answers a single event, or an invalid delivery. */
     ResponseEntity<Object> respond() {
-        return items.get(0).respond();
+        return items.getFirst().respond();
     }
 
     /** Answers a batch of valid events. If any is rejected, the problem has the violations of the first such event. */

@@ -55,7 +55,7 @@ final class HeapShare {
                     held = wanted;
                     return true;
                 }
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
             release();

@@ -56,11 +56,11 @@ class OversizedWebhookRecorder {
     void store(Provider provider, long length) {
         oversized.increment();
         String name = provider.name();
-        Bucket rate = rates.computeIfAbsent(name, any -> Buckets.refilledGradually(MAX_PER_MINUTE, MAX_PER_MINUTE));
+        Bucket rate = rates.computeIfAbsent(name, _ -> Buckets.refilledGradually(MAX_PER_MINUTE, MAX_PER_MINUTE));
         if (!rate.tryConsume(1)) {
             return;
         }
-        if (logLimits.computeIfAbsent(name, any -> new LogLimit()).tryAcquire()) {
+        if (logLimits.computeIfAbsent(name, _ -> new LogLimit()).tryAcquire()) {
             log.warn(
                     "A webhook for {} is rejected as too large ({}). Raise event-receipts.max-event-size, and let the provider send it again.",
                     name,

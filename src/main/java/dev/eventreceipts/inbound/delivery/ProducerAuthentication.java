@@ -137,7 +137,7 @@ public class ProducerAuthentication {
     PendingSender checkHeaders(HttpServletRequest request) {
         if (localAccess.isOpen()) {
             requireLocalSender(request);
-            return new PendingSender(null, body -> null);
+            return new PendingSender(null, _ -> null);
         }
         if (producers.names().isEmpty()) {
             throw unauthorized(
@@ -157,7 +157,7 @@ public class ProducerAuthentication {
         }
         DeliveryMetrics.setProducer(request, tokenOwner.name());
         if (tokenOwner.signingKeys().isEmpty()) {
-            return new PendingSender(tokenOwner.name(), body -> tokenOwner.name());
+            return new PendingSender(tokenOwner.name(), _ -> tokenOwner.name());
         }
         return expectSignature(request, tokenOwner.name(), List.of(tokenOwner));
     }
@@ -298,7 +298,7 @@ public class ProducerAuthentication {
 
             if (candidates.stream().anyMatch(Producer::hasCredentials)) {
                 recordWrongCredentials(
-                        request, candidates.get(0) instanceof Provider provider ? provider.name() : null);
+                        request, candidates.getFirst() instanceof Provider provider ? provider.name() : null);
             }
             throw unauthorized(
                     request,
@@ -390,7 +390,7 @@ public class ProducerAuthentication {
     private static String percentDecode(String token) {
         try {
             return StringUtils.uriDecode(token, UTF_8);
-        } catch (IllegalArgumentException e) { // The token has a percent sign that encodes nothing.
+        } catch (IllegalArgumentException _) { // The token has a percent sign that encodes nothing.
             return token;
         }
     }

@@ -76,7 +76,7 @@ final class SliceEvaluator {
             count(Candidate.estimateWeight(input.delivery()));
             return new Candidate.Invalid(input.delivery(), invalid);
         }
-        ReadResult.Item item = input.read().events().get(0);
+        ReadResult.Item item = input.read().events().getFirst();
         List<ConsumerContract> subscribers = findSubscribers(item, snapshot);
         if (subscribers.isEmpty()) {
             count(Candidate.estimateWeight(item.delivery()));

@@ -43,7 +43,7 @@ final class BrokerInspector {
                     .topicNameValues();
             return topic -> toFuture(Objects.requireNonNull(results.get(topic)));
         } catch (KafkaException e) {
-            return topic -> CompletableFuture.failedFuture(e);
+            return _ -> CompletableFuture.failedFuture(e);
         }
     }
 
@@ -57,7 +57,7 @@ final class BrokerInspector {
     /** @throws CompletionException unless the leader of each partition answers */
     void requireLeaders(List<TopicPartition> partitions) {
         Map<TopicPartition, OffsetSpec> latest =
-                partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest()));
+                partitions.stream().collect(Collectors.toMap(partition -> partition, _ -> OffsetSpec.latest()));
         toFuture(connect()
                         .listOffsets(latest, new ListOffsetsOptions().timeoutMs(TIMEOUT_MILLIS))
                         .all())

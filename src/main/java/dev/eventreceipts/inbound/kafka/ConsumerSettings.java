@@ -60,7 +60,7 @@ final class ConsumerSettings {
         String value = Objects.toString(common.get("auto.offset.reset"), "earliest");
         try {
             return OffsetManager.Reset.valueOf(value.strip().toUpperCase(Locale.ROOT));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new InvalidSetupException(
                     "With event-receipts.topics, spring.kafka.consumer.auto-offset-reset must be earliest, latest or none.");
         }

@@ -79,7 +79,7 @@ final class OffsetManager implements ConsumerAwareRebalanceListener {
                 if (position > committed) {
                     advanced.put(partition, position);
                 }
-            } catch (TimeoutException e) { // A partition without a leader must not delay the others.
+            } catch (TimeoutException _) { // A partition without a leader must not delay the others.
                 log.debug("The position of {} is not known yet", partition);
             }
         }

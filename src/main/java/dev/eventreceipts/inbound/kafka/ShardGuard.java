@@ -146,7 +146,7 @@ final class ShardGuard {
         return database.shared()
                 .sql("select shard, partitions, owner from event_receipts_topic where name = ?")
                 .param(topic.name())
-                .query((row, number) -> new FirstRead(row.getString(1), row.getInt(2), row.getString(3)))
+                .query((row, _) -> new FirstRead(row.getString(1), row.getInt(2), row.getString(3)))
                 .optional();
     }
 

@@ -118,7 +118,7 @@ class TopicReaderManager implements SmartLifecycle {
     @Override
     public void start() {
         running = true;
-        var unused = scheduler.schedule(this::checkTopics, Instant.now());
+        var _ = scheduler.schedule(this::checkTopics, Instant.now());
     }
 
     @Override

@@ -100,7 +100,7 @@ final class GitHubHook {
         try {
             Item[] items = JsonMapper.shared().readValue(response.body, Item[].class);
             return new Page(List.of(items), next.find() ? next.group(1) : null, response.pause);
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             throw new Failure("The response is not a list of deliveries. Check redelivery.url.");
         }
     }

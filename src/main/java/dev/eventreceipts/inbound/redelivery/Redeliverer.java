@@ -110,7 +110,8 @@ class Redeliverer {
         this.clock = clock;
         properties.producers().forEach((name, producer) -> {
             if (producer.redelivery() != null && !isolation.holdsBackUrl("producers", name, "redelivery.url")) {
-                hooks.add(new Hook(name, producer.effectiveSources().get(0), new GitHubHook(producer.redelivery())));
+                hooks.add(
+                        new Hook(name, producer.effectiveSources().getFirst(), new GitHubHook(producer.redelivery())));
             }
         });
         Duration receipts = Binder.get(environment)
@@ -171,8 +172,8 @@ class Redeliverer {
                         && isKnown.test(item.guid())
                         && !item.deliveredAt().isBefore(newSince));
         boolean isFirst = url.isEmpty();
-        boolean isLast = page.items().isEmpty()
-                || page.items().get(page.items().size() - 1).deliveredAt().isBefore(from);
+        boolean isLast =
+                page.items().isEmpty() || page.items().getLast().deliveredAt().isBefore(from);
         redeliveryTables.storeListing(
                 check,
                 isFirst ? now : check.beganAt(),

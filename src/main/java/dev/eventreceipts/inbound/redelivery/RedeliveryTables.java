@@ -75,7 +75,7 @@ class RedeliveryTables implements IncidentDetector {
         }
         Instant lease = now.plus(LEASE);
         return found.filter(check -> !check.nextStepAt.isAfter(now) && update(check, "next_step_at = ?", lease))
-                .flatMap(check -> find(producer))
+                .flatMap(_ -> find(producer))
                 .filter(check -> check.nextStepAt.equals(lease));
     }
 
@@ -174,7 +174,7 @@ class RedeliveryTables implements IncidentDetector {
                         select producer, failure, failing_since from event_receipts_redelivery
                         where failures >= ? and next_step_at > ?""")
                 .params(FAILURES_UNTIL_INCIDENT, timestamp(clock.instant().minus(Redeliverer.INTERVAL)))
-                .query((row, number) -> new Finding(
+                .query((row, _) -> new Finding(
                         IncidentKind.REDELIVERY_FAILING,
                         row.getString("producer"),
                         "The check for missed events of " + row.getString("producer") + " keeps failing",

@@ -158,7 +158,7 @@ final class Comparison {
         String target = candidate.deliverTo();
         return Optional.ofNullable(Objects.requireNonNull(current).deliverTo())
                 .filter(before -> !before.equals(target))
-                .map(before -> target == null ? "would go nowhere" : "would go to " + target);
+                .map(_ -> target == null ? "would go nowhere" : "would go to " + target);
     }
 
     /**

@@ -284,7 +284,7 @@ class CompatibilityCheck {
     private Specification<Rejection> ofRelevantTypes(Comparison comparison) {
         List<String> types = rejectionQueries.findOpenTypes(MAX_TYPES);
         List<String> relevant = types.stream().filter(comparison::isRelevant).toList();
-        return (rejection, query, criteria) ->
+        return (rejection, _, _) ->
                 types.size() == MAX_TYPES.max() ? null : rejection.get("type").in(relevant);
     }
 
@@ -296,8 +296,7 @@ class CompatibilityCheck {
         Specification<Rejection> withoutConsumer = Conditions.equal("consumer", "");
         return Specification.allOf(
                 Conditions.equal("resolution", Resolution.OPEN),
-                (rejection, query, criteria) ->
-                        criteria.notEqual(rejection.get("reason"), Reason.IDENTITY_CONFLICT.code()),
+                (rejection, _, criteria) -> criteria.notEqual(rejection.get("reason"), Reason.IDENTITY_CONFLICT.code()),
                 current == null
                         ? Specification.unrestricted()
                         : withoutConsumer.or(Conditions.equal("consumer", current.id())));

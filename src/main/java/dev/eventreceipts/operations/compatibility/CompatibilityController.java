@@ -128,7 +128,7 @@ class CompatibilityController {
         }
         try {
             return checkWithSchemas.get();
-        } catch (StackOverflowError e) { // Avro follows references by recursion, even to compare two schemas.
+        } catch (StackOverflowError _) { // Avro follows references by recursion, even to compare two schemas.
             throw new ProblemException(
                     ProblemType.INVALID_CONTRACT, "A schema has too long a chain of types that refer to each other.");
         } finally {

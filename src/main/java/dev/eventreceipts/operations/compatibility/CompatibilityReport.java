@@ -141,7 +141,7 @@ public record CompatibilityReport(
         void add(Sample sample) {
             count++;
             if (sample.violations != null) {
-                reasons.merge(sample.violations.get(0).code(), 1L, Long::sum);
+                reasons.merge(sample.violations.getFirst().code(), 1L, Long::sum);
             }
             if (samples.size() < MAX_SAMPLES) {
                 samples.add(sample.abbreviated());

@@ -55,7 +55,7 @@ public class ForecastService {
      * @param included a rejection that a sample must contain
      */
     public Forecast forecast(List<RejectionCause> causes, long count, @Nullable UUID included) {
-        return examine(sample(causes, count, included), TIME_LIMIT, any -> true);
+        return examine(sample(causes, count, included), TIME_LIMIT, _ -> true);
     }
 
     /**
@@ -75,17 +75,17 @@ public class ForecastService {
         /** The most frequent reason, if all rejections would stay open; otherwise null. */
         @Nullable
         String presentReason() {
-            return awaitsReplay || reasons.isEmpty() ? null : reasons.get(0);
+            return awaitsReplay || reasons.isEmpty() ? null : reasons.getFirst();
         }
     }
 
     /** Returns {@link Change#NONE} if the stored reason still applies to one of the incident's rejections. */
     Change findChange(List<RejectionCause> causes, long count) {
-        String stored = causes.get(0).reason();
+        String stored = causes.getFirst().reason();
         Predicate<Prediction> hasChanged = each -> !each.staysOpen() || !stored.equals(each.reason());
         // One rejection usually settles the question, and saves drawing a sample.
         List<UUID> oldest =
-                rejectionQueries.findFirstOpen(causes.get(0)).stream().toList();
+                rejectionQueries.findFirstOpen(causes.getFirst()).stream().toList();
         if (!examine(oldest, TIME_LIMIT_OF_CHECK, hasChanged).predictions().stream()
                 .allMatch(hasChanged)) {
             return Change.NONE;
@@ -107,7 +107,7 @@ public class ForecastService {
      * @param rejection loaded with its input
      */
     public Optional<Violation> findViolation(Rejection rejection) {
-        return findViolation(dryRuns.tryReplay(List.of(rejection)).get(0));
+        return findViolation(dryRuns.tryReplay(List.of(rejection)).getFirst());
     }
 
     /**

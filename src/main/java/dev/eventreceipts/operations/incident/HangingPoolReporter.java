@@ -59,7 +59,7 @@ class HangingPoolReporter implements IncidentDetector {
                 now.minus(PoolHealth.MAX_WAIT));
         // The notification is attached now, because the next check may already close the incident.
         Incident incident =
-                notifier.addNotifications(List.of(Incident.open(finding)), now).get(0);
+                notifier.addNotifications(List.of(Incident.open(finding)), now).getFirst();
         if (table.openWithPoolForDeliveries(incident)) {
             incidentLog.logChange(incident, true);
         }

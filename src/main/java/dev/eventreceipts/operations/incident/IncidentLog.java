@@ -97,8 +97,8 @@ class IncidentLog {
         } else {
             String example = rejectionGroups.findCauses(incident).stream()
                     .findFirst()
-                    .filter(cause -> incident.kind() == IncidentKind.EVENTS_REJECTED)
-                    .filter(cause -> !rejectionGroups.hasNewReason(incident))
+                    .filter(_ -> incident.kind() == IncidentKind.EVENTS_REJECTED)
+                    .filter(_ -> !rejectionGroups.hasNewReason(incident))
                     .flatMap(rejectionQueries::findFirstOpen)
                     .flatMap(rejections::findById)
                     .map(first -> " " + describe(first))
@@ -131,7 +131,7 @@ class IncidentLog {
     }
 
     private Bucket limitOf(List<Object> key, int linesPerMinute) {
-        return limits.computeIfAbsent(key, any -> Buckets.refilledEachMinute(linesPerMinute));
+        return limits.computeIfAbsent(key, _ -> Buckets.refilledEachMinute(linesPerMinute));
     }
 
     private String describe(Rejection rejection) {
@@ -169,7 +169,7 @@ class IncidentLog {
         if (declared == null || events.isEmpty()) {
             return "";
         }
-        var part = declared.contract().partFor(events.get(0).event());
+        var part = declared.contract().partFor(events.getFirst().event());
         String origin = "The consumer is declared in %s.".formatted(declared.originOf(part));
         return part.readsBody() ? origin + " " + Declaration.BODY_WARNING : origin;
     }

@@ -78,7 +78,7 @@ class PresentReasonCache {
     }
 
     private Entry examine(List<RejectionCause> causes, Contracts active, long count) {
-        Reason stored = Reason.fromCode(causes.get(0).reason());
+        Reason stored = Reason.fromCode(causes.getFirst().reason());
         if (stored.isConflict() || stored.isTooLarge()) { // These never change.
             return new Entry(active, count, Change.NONE);
         }

@@ -170,7 +170,7 @@ public class RejectionGroupService implements IncidentDetector {
     }
 
     private Finding describe(List<RejectionCause> causes, long count) {
-        RejectionCause cause = causes.get(0);
+        RejectionCause cause = causes.getFirst();
         var plain = new RejectionCause(
                 cause.reason(),
                 cause.consumer(),

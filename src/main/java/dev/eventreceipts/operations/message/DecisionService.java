@@ -286,9 +286,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
             int changed = decide(ids, selection.command, isResend ? selection.filter : null);
             List<String> results = new ArrayList<>(Collections.nCopies(changed, CHANGED));
             if (isResend) {
-                found.stream()
-                        .filter(message -> message.receipt().lacksData())
-                        .forEach(message -> results.add(WITHOUT_DATA));
+                found.stream().filter(message -> message.receipt().lacksData()).forEach(_ -> results.add(WITHOUT_DATA));
             }
             return results;
         });
@@ -322,7 +320,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
             String action = command.decision.verb() + "-message";
             String state = command.decision.state().toOutcome(false).toString();
             if (paths.size() == 1 && filter == null) {
-                audit.add(command.operator, action, paths.get(0), command.reason, state);
+                audit.add(command.operator, action, paths.getFirst(), command.reason, state);
             } else if (!paths.isEmpty()) {
                 String list = filter == null ? toListPath(consumers) : toListPath(filter);
                 String outcome = paths.size() + " " + state;
@@ -356,7 +354,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
     /** The path of a list that includes the messages of these consumers. */
     private static String toListPath(List<String> consumers) {
         return consumers.size() == 1
-                ? "/messages?consumer=" + UriUtils.encode(consumers.get(0), StandardCharsets.UTF_8)
+                ? "/messages?consumer=" + UriUtils.encode(consumers.getFirst(), StandardCharsets.UTF_8)
                 : "/messages";
     }
 }

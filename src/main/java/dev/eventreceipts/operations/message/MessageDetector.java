@@ -256,7 +256,7 @@ class MessageDetector implements IncidentDetector {
     private Finding describeOutage(Symptoms symptoms, Instant start) {
         String consumer = symptoms.consumer();
         String target = contracts.freshIfAvailable().findTarget(consumer).orElse(consumer);
-        Failure latest = symptoms.lastFailures().get(0);
+        Failure latest = symptoms.lastFailures().getFirst();
         return new Finding(
                 IncidentKind.TARGET_UNREACHABLE,
                 consumer,

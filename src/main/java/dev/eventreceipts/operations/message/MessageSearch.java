@@ -64,7 +64,7 @@ public class MessageSearch {
         Specification<OutboxMessage> conditions = Specification.allOf(
                 separatePendingFromRetrying(outcomes),
                 hasResult(filter.result()),
-                (message, query, criteria) -> message.get("state").in(states),
+                (message, _, _) -> message.get("state").in(states),
                 Conditions.equal("consumer", filter.consumer()),
                 Conditions.equal("resultVersion", filter.resultVersion()),
                 TextFilter.parse(filter.type()).toCondition("receipt.event.type"),
@@ -93,7 +93,7 @@ public class MessageSearch {
         if (wantsRetrying == outcomes.contains(EventOutcome.PENDING)) {
             return Specification.unrestricted();
         }
-        return (message, query, criteria) -> criteria.or(
+        return (message, _, criteria) -> criteria.or(
                 message.get("state").in(MessageState.ON_THE_WAY).not(),
                 wantsRetrying
                         ? message.get("failedAt").isNotNull()
@@ -101,7 +101,7 @@ public class MessageSearch {
     }
 
     private static Specification<OutboxMessage> hasResult(@Nullable String result) {
-        return (message, query, criteria) -> result == null
+        return (message, _, criteria) -> result == null
                 ? null
                 : criteria.and(
                         criteria.equal(message.get("result"), result),

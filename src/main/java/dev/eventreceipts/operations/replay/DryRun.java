@@ -134,12 +134,12 @@ public final class DryRun {
         if (input.read() instanceof ReadResult.Invalid invalid) {
             return isResolvable()
                     ? Optional.empty()
-                    : Optional.of(invalid.violations().get(0));
+                    : Optional.of(invalid.violations().getFirst());
         }
         return rejections()
                 .filter(this::isOwn)
                 .findFirst()
-                .map(own -> own.violations().get(0));
+                .map(own -> own.violations().getFirst());
     }
 
     public Rejection rejection() {
@@ -152,10 +152,10 @@ public final class DryRun {
         if (consumer == null || input.validEvents().size() != 1) {
             return List.of();
         }
-        Candidate.Valid candidate = input.validEvents().get(0);
+        Candidate.Valid candidate = input.validEvents().getFirst();
         ValidEvent event = candidate.event();
         return candidate.contracts().find(consumer).stream()
-                .filter(contract -> !event.json().isMissingNode())
+                .filter(_ -> !event.json().isMissingNode())
                 .flatMap(contract -> contract.partFor(event).reads().stream()
                         .filter(field ->
                                 event.json().at(contract.locate(field, event)).isMissingNode()))
@@ -164,7 +164,8 @@ public final class DryRun {
 
     /** Whether a replay would be rejected as an identity conflict: a known source and id with different content. */
     boolean isConflict() {
-        return rejections().anyMatch(rejected -> rejected.violations().get(0).reason() == Reason.IDENTITY_CONFLICT);
+        return rejections()
+                .anyMatch(rejected -> rejected.violations().getFirst().reason() == Reason.IDENTITY_CONFLICT);
     }
 
     /** Whether a replay would record an event. */
@@ -231,7 +232,7 @@ public final class DryRun {
     private RecordingResult withoutCorrectedRejections(RecordingResult result) {
         List<RejectionDetails> rejections = new ArrayList<>();
         for (RejectionDetails rejected : result.rejections()) {
-            boolean isConflict = rejected.violations().get(0).reason() == Reason.IDENTITY_CONFLICT;
+            boolean isConflict = rejected.violations().getFirst().reason() == Reason.IDENTITY_CONFLICT;
             if (isConflict || !addCorrections(result.event(), rejected.consumer())) {
                 rejections.add(rejected);
             }

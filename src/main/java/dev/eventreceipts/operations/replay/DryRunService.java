@@ -98,7 +98,7 @@ public class DryRunService {
             List<StoredInput> slice = new ArrayList<>();
             long weight = 0;
             while (remaining.hasNext() && weight < Candidate.SLICE_WEIGHT) {
-                StoredInput input = read.apply(List.of(remaining.next())).get(0);
+                StoredInput input = read.apply(List.of(remaining.next())).getFirst();
                 slice.add(input);
                 weight += input.validEvents().stream()
                         .mapToLong(Candidate::weight)
@@ -152,9 +152,8 @@ public class DryRunService {
         Map<UUID, List<Recording>> recordings = findRecordings(inputs);
         List<DryRun> runs = new ArrayList<>();
         for (StoredInput input : inputs) {
-            List<RecordingResult> own = input.validEvents().stream()
-                    .map(candidate -> results.next())
-                    .toList();
+            List<RecordingResult> own =
+                    input.validEvents().stream().map(_ -> results.next()).toList();
             runs.add(new DryRun(input, own, recordings));
         }
         runs.forEach(this::markStoredRejections);

@@ -103,7 +103,7 @@ class EventReplayer {
     record Item(Candidate.Valid candidate, boolean hasOwnRejection, RecordingResult result) {
 
         UUID receiptId() {
-            return candidate.receiptIds().get(0);
+            return candidate.receiptIds().getFirst();
         }
 
         /**
@@ -139,7 +139,7 @@ class EventReplayer {
         /** See {@link ReplayJob#results}. */
         String label() {
             if (isRejected()) {
-                return result.rejections().get(0).reason();
+                return result.rejections().getFirst().reason();
             }
             if (lacksMessage()) {
                 return DeliveryState.EFFECT_RECORDED.text();
@@ -158,8 +158,8 @@ class EventReplayer {
          * duplicate if the consumer recorded the event before it had a target.
          */
         private boolean lacksMessage() {
-            boolean hasTarget =
-                    candidate.verdicts().get(0) instanceof Verdict.Accepted accepted && accepted.deliverTo() != null;
+            boolean hasTarget = candidate.verdicts().getFirst() instanceof Verdict.Accepted accepted
+                    && accepted.deliverTo() != null;
             return hasTarget && receipts().anyMatch(receipt -> receipt.outcome() == EventOutcome.RECORDED);
         }
 
@@ -370,7 +370,7 @@ class EventReplayer {
                 .map(ConsumerContract::id)
                 .toList();
         return rejected.toRejection(
-                item.result().rejections().get(0),
+                item.result().rejections().getFirst(),
                 arrivalOf(rejected).minus(1, ChronoUnit.MICROS),
                 toInput(rejected),
                 subscribers);

@@ -37,7 +37,7 @@ class GapCountTable {
                 .sql(
                         "select total, complete, warning, last_replay_at from event_receipts_gap_count where consumer = ? and cause = ?")
                 .params(consumer, cause)
-                .query((row, number) -> new Count(
+                .query((row, _) -> new Count(
                         row.getLong("total"),
                         row.getBoolean("complete"),
                         row.getString("warning"),

@@ -89,7 +89,7 @@ class ListenerRejectionReplayer {
         return rejections
                 .search()
                 .where(Conditions.equal("resolution", Resolution.OPEN))
-                .where((row, query, criteria) -> row.get("consumer").in(ids))
+                .where((row, _, _) -> row.get("consumer").in(ids))
                 .where(Specification.not(Conditions.equal("reason", Reason.IDENTITY_CONFLICT.code())))
                 .inSlices(rejectionQueries.slices())
                 .withPayloads("input");
@@ -101,7 +101,7 @@ class ListenerRejectionReplayer {
             return PageResult.DONE;
         } catch (RuntimeException | Error e) { // An event may overflow the stack.
             log.debug("The replay of a page has failed", e);
-            return page.size() > 1 ? replayOneByOne(page) : retryOnceThenSkip(page.get(0), e);
+            return page.size() > 1 ? replayOneByOne(page) : retryOnceThenSkip(page.getFirst(), e);
         }
     }
 

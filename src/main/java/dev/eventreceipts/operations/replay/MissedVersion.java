@@ -62,9 +62,9 @@ record MissedVersion(
                 .map(period -> new MissedVersion(
                         period.consumer(),
                         recorded.type(),
-                        findOtherVersion(missing.get(missing.size() - 1), recorded.type(), recorded.producer())
+                        findOtherVersion(missing.getLast(), recorded.type(), recorded.producer())
                                 .orElseThrow(),
-                        missing.get(0).from(),
+                        missing.getFirst().from(),
                         Collections.max(List.of(period.from(), recorded.first())),
                         recorded.month(),
                         subscribed));

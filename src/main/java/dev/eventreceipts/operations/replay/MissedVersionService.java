@@ -149,7 +149,7 @@ public class MissedVersionService implements IncidentDetector {
             ConsumerContract contract = period.subscription();
             for (String type : contract == null ? List.<String>of() : contract.types()) {
                 consumers
-                        .computeIfAbsent(TypeVersion.stripSuffix(type), key -> new HashSet<>())
+                        .computeIfAbsent(TypeVersion.stripSuffix(type), _ -> new HashSet<>())
                         .add(period.consumer());
             }
         }
@@ -172,13 +172,13 @@ public class MissedVersionService implements IncidentDetector {
                 TextFilter.escape(version.type()),
                 version.from(),
                 subscribed.from());
-        return counter.findMissed(period, item -> true)
-                .filter(missed -> !isDismissed(key))
+        return counter.findMissed(period, _ -> true)
+                .filter(_ -> !isDismissed(key))
                 .map(missed -> new Report(version, missed));
     }
 
     private boolean isDismissed(Key key) {
-        gapCounts.find(key.consumer, key.cause).ifPresent(row -> dismissed.add(key));
+        gapCounts.find(key.consumer, key.cause).ifPresent(_ -> dismissed.add(key));
         return dismissed.contains(key);
     }
 

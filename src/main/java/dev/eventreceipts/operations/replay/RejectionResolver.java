@@ -87,7 +87,7 @@ public class RejectionResolver {
                 lastChecked = START;
                 return;
             }
-            lastChecked = page.get(page.size() - 1);
+            lastChecked = page.getLast();
             pagesWithoutWork += check(page) ? 0 : 1;
         }
     }

@@ -57,7 +57,7 @@ class ReplayPreviewService {
      * @throws ProblemException with 400 if no contract declares the consumer
      */
     ReplayPreview preview(EventFilter filter) {
-        return preview(filter.before(clock.instant()), COUNTING_TIME, item -> true);
+        return preview(filter.before(clock.instant()), COUNTING_TIME, _ -> true);
     }
 
     ReplayPreview preview(EventFilter filter, Duration timeLimit, Predicate<Item> isCounted) {

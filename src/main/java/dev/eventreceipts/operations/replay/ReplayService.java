@@ -122,7 +122,7 @@ public class ReplayService {
     public ReplayJob start(Selection selection, int rate, String operator, @Nullable String reason) {
         long total = preview(selection).total();
         var request = new JobRequest<>(jobKind, selection, operator, reason);
-        return transactions.execute(status -> {
+        return transactions.execute(_ -> {
             ReplayJob replay = toReplay(jobs.enqueue(request, total, rate));
             audit.addWithId(replay.id(), operator, "replay-start", replay.path(), reason, "running");
             return replay;
@@ -135,7 +135,7 @@ public class ReplayService {
      * @throws ProblemException with 404 if there is no such replay, and with 409 if it has ended
      */
     public ReplayJob changeState(UUID id, Job.State to, String operator, @Nullable String reason) {
-        return transactions.execute(status -> {
+        return transactions.execute(_ -> {
             Job job = jobs.findAndLock(jobKind, id).orElseThrow(() -> ProblemException.notFound("replay"));
             ProblemType.REPLAY_ENDED.throwIf(job.hasEnded(), "Start a new replay.");
             job.changeState(to, clock.instant());

@@ -160,7 +160,7 @@ public record Selection(
             if (contract.from().isEmpty()) {
                 return hasType;
             }
-            return hasType.and((row, query, criteria) -> row.get("producer").in(contract.from()));
+            return hasType.and((row, _, _) -> row.get("producer").in(contract.from()));
         }
 
         private static <T> Specification<T> hasAnyType(List<String> patterns) {

@@ -344,7 +344,7 @@ class Eraser {
                 ReadResult read = reader.read(item);
                 EventSummary event = read instanceof ReadResult.Invalid invalid
                         ? invalid.event()
-                        : read.events().get(0).event().summary();
+                        : read.events().getFirst().event().summary();
                 if (itemMatcher.test(item, event)) {
                     addRejected(rejection, read, event, found);
                     matches = true;

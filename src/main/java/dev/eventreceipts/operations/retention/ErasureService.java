@@ -203,7 +203,7 @@ public class ErasureService implements JobKind<Criterion> {
                     clock.instant());
             return new Step(List.of(), null, List::of);
         }
-        Cursor start = paging.cursor() == null ? Cursor.startOf(TABLES.get(0)) : Cursor.parse(paging.cursor());
+        Cursor start = paging.cursor() == null ? Cursor.startOf(TABLES.getFirst()) : Cursor.parse(paging.cursor());
         Findings found = new Findings(criterion);
         UUID reachedKey = eraser.search(start.table(), start.lastKey(), found, SEARCH_IN_STEP, paging.size());
         Cursor next = start.advanceTo(reachedKey);

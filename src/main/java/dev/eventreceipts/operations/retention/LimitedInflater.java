@@ -47,7 +47,7 @@ final class LimitedInflater {
                 inflated.write(buffer, 0, count);
                 remainingBytes -= count;
             }
-        } catch (IOException e) { // The beginning of damaged data is still readable, and is searched.
+        } catch (IOException _) { // The beginning of damaged data is still readable, and is searched.
             remainingBytes -= BYTES_PER_FAILURE;
         }
         return inflated.toByteArray();

@@ -116,7 +116,7 @@ class Retention {
     private int removeExpiredData(Position progress, Instant cutoff) {
         List<OldReceipt> batch = ledgerRetention.findBetween(progress, cutoff, BATCH_SIZE);
         if (!batch.isEmpty()) {
-            OldReceipt last = batch.get(batch.size() - 1);
+            OldReceipt last = batch.getLast();
             ledgerRetention.saveProgress(new Position(last.recordedAt(), last.id()));
             removeDataUnlessHeld(batch);
         }

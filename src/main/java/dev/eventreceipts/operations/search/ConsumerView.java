@@ -47,7 +47,7 @@ record ConsumerView(
 
     static ConsumerView of(ConsumerContract contract, @Nullable Pause pause) {
         boolean isSingle = contract.parts().size() == 1;
-        ContractPart first = contract.parts().get(0);
+        ContractPart first = contract.parts().getFirst();
         return new ConsumerView(
                 contract.id(),
                 contract.from(),

@@ -79,7 +79,7 @@ class EventDownloadController {
             return mediaType == null
                     || !CloudEventWriter.needsStructuredMode(
                             MediaType.valueOf(mediaType).toString());
-        } catch (InvalidMediaTypeException e) {
+        } catch (InvalidMediaTypeException _) {
             return false; // For example, Spring MVC cannot send a charset that Java does not know.
         }
     }

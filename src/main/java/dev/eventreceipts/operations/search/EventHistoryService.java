@@ -74,8 +74,8 @@ public class EventHistoryService {
         boolean isUnknown = recorded.isEmpty() && rejected.isEmpty();
         ProblemType.NOT_FOUND.throwIf(isUnknown, "No event with this source and id was delivered.");
         EventSummary event = recorded.isEmpty()
-                ? rejected.get(0).event()
-                : recorded.get(0).event().summary();
+                ? rejected.getFirst().event()
+                : recorded.getFirst().event().summary();
         return new History(event, loadContents(recorded), recorded.reversed(), rejected.reversed());
     }
 
@@ -84,7 +84,7 @@ public class EventHistoryService {
         if (history.receipts().isEmpty()) {
             return List.of();
         }
-        RecordedEvent event = history.receipts().get(0).event();
+        RecordedEvent event = history.receipts().getFirst().event();
         List<UUID> receiptIds =
                 history.receipts().stream().map(StoredReceipt::id).toList();
         return Candidate.Valid.findOriginalId(event.eventId()).stream()

@@ -101,8 +101,7 @@ public class EventTypeService {
                 .collect(groupingBy(SourceCount::type));
         Map<String, List<Row>> types = rowsByType(null, type);
         rejected.keySet().stream()
-                .filter(name ->
-                        type != null || !consumers(name, contract -> true).isEmpty())
+                .filter(name -> type != null || !consumers(name, _ -> true).isEmpty())
                 .forEach(name -> types.putIfAbsent(name, List.of()));
         return toTypes(types, rejected);
     }
@@ -131,10 +130,11 @@ public class EventTypeService {
     private EventType toType(String type, List<Row> rows, List<Sender> rejected) {
         Map<Object, Sender> senders = new LinkedHashMap<>();
         for (List<Row> sent : group(rows, this::sender)) {
-            ReceiptKind kind = sent.get(0).kind();
+            ReceiptKind kind = sent.getFirst().kind();
             Instant first = Collections.min(sent.stream().map(Row::first).toList());
             Instant last = Collections.max(sent.stream().map(Row::last).toList());
-            var sender = new Sender(kind.producer(), kind.source(), version(sent.get(0)), count(sent), 0, first, last);
+            var sender =
+                    new Sender(kind.producer(), kind.source(), version(sent.getFirst()), count(sent), 0, first, last);
             senders.put(sender.key(), sender);
         }
         rejected.forEach(sender -> senders.merge(sender.key(), sender, Sender::plus));

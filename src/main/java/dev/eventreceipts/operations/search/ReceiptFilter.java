@@ -223,7 +223,7 @@ public record ReceiptFilter(
         if (receivedFrom == null && receivedTo == null) {
             return Specification.unrestricted();
         }
-        return (row, query, criteria) -> {
+        return (row, _, criteria) -> {
             Path<RecordedEvent> event = row.get("event");
             Expression<Instant> arrival = criteria.coalesce(event.get("arrivedAt"), event.<Instant>get("receivedAt"));
             return criteria.and(

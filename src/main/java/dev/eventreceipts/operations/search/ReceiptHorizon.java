@@ -66,7 +66,7 @@ class ReceiptHorizon {
         try {
             Thread.sleep(CHECK_INTERVAL.toMillis());
             return true;
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return false;
         }

@@ -120,16 +120,14 @@ public record RejectionFilter(
      */
     private static Specification<Rejection> hasSubject(String subject) {
         return Conditions.<Rejection>equal("subject", subject)
-                .and((row, query, criteria) -> criteria.equal(
+                .and((row, _, criteria) -> criteria.equal(
                         criteria.left(row.get("subject"), criteria.literal(200)),
                         criteria.left(((HibernateCriteriaBuilder) criteria).value(subject), criteria.literal(200))));
     }
 
     /** A configured name is never stored empty, so one range of the index holds all rejections without it. */
     private static Specification<Rejection> hasName(String attribute, @Nullable String name) {
-        return "".equals(name)
-                ? (row, query, criteria) -> row.get(attribute).isNull()
-                : Conditions.equal(attribute, name);
+        return "".equals(name) ? (row, _, _) -> row.get(attribute).isNull() : Conditions.equal(attribute, name);
     }
 
     private Specification<Rejection> cause() {

@@ -47,7 +47,7 @@ record SearchTerm(String text) {
      * consumer reads (the receipt's projection), because they can include defaults that the payload lacks.
      */
     Specification<StoredReceipt> receipts() {
-        return (row, query, criteria) -> {
+        return (row, _, criteria) -> {
             Path<?> event = row.get("event");
             return criteria.or(
                     asReceiptId().map(id -> criteria.equal(row.get("id"), id)).orElseGet(criteria::or),
@@ -58,7 +58,7 @@ record SearchTerm(String text) {
     }
 
     Specification<Rejection> rejections() {
-        return (row, query, criteria) -> criteria.or(
+        return (row, _, criteria) -> criteria.or(
                 names(row, criteria), isValueIn(row.get("input").get("body"), SearchTerm::toBytes, criteria));
     }
 

@@ -62,7 +62,7 @@ final class ConstraintChecker {
             validator.validateValue(type, property.getPropertyName(), null);
         } catch (UnexpectedTypeException e) {
             throw e;
-        } catch (ValidationException e) {
+        } catch (ValidationException _) {
             // Ignored: the application's own constraint may fail on this trial null, which a required component never
             // has in a real event.
         }

@@ -82,7 +82,7 @@ final class EnumSpellings {
         try {
             Object constant = reader.readValue(value.toString());
             return constant == null ? value : constant;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return null;
         }
     }

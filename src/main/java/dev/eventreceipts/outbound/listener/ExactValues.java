@@ -230,7 +230,7 @@ final class ExactValues extends ValueDeserializerModifier {
                 boolean isFloating = value instanceof Double || value instanceof Float;
                 require(!isFloating || Double.isFinite(value.doubleValue()), parser);
                 return value;
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException _) {
                 return context.reportInputMismatch(type, "The number is out of range");
             }
         }

@@ -64,7 +64,7 @@ final class Jackson2Check {
         if (key != null) {
             find(context.introspectClassAnnotations(key), OLD_DESERIALIZE)
                     .filter(old -> namesOwnClass(old, "keyUsing") && !hasOwnKeyDeserializer(key))
-                    .ifPresent(old -> reportDeserialize(nameOf(key)));
+                    .ifPresent(_ -> reportDeserialize(nameOf(key)));
         }
         if (oldMapper != null && !hasOwnDeserializer(type)) {
             checkDeserializer(oldMapper, type);
@@ -118,7 +118,7 @@ final class Jackson2Check {
         if (!annotated.hasAnnotation(JsonDeserialize.class)) {
             find(annotated, OLD_DESERIALIZE)
                     .filter(old -> lacksReplacement(old, type))
-                    .ifPresent(old -> reportDeserialize(place));
+                    .ifPresent(_ -> reportDeserialize(place));
         }
     }
 
@@ -144,7 +144,7 @@ final class Jackson2Check {
         if (!type.hasAnnotation(JsonNaming.class)) {
             find(type, OLD_NAMING)
                     .filter(old -> !hasEquivalentStrategy(classIn(old, "value")))
-                    .ifPresent(old -> report(JsonNaming.class, nameOf(type.getType()), "the same naming strategy"));
+                    .ifPresent(_ -> report(JsonNaming.class, nameOf(type.getType()), "the same naming strategy"));
         }
     }
 

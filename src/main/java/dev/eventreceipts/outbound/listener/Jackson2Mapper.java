@@ -41,7 +41,7 @@ final class Jackson2Mapper {
                 found = Objects.requireNonNull(new DirectFieldAccessor(found).getPropertyValue("_converter"));
             }
             return Optional.of(found.getClass());
-        } catch (JsonMappingException | RuntimeException e) {
+        } catch (JsonMappingException | RuntimeException _) {
             return Optional.empty(); // No controller can read this type with Jackson 2.
         }
     }
@@ -50,7 +50,7 @@ final class Jackson2Mapper {
         try {
             return Optional.of(context.findKeyDeserializer(mapper.constructType(type), null)
                     .getClass());
-        } catch (JsonMappingException | RuntimeException e) {
+        } catch (JsonMappingException | RuntimeException _) {
             return Optional.empty(); // No controller can read this type with Jackson 2.
         }
     }

@@ -127,7 +127,7 @@ final class JacksonBinding implements Binding {
         return new Field(
                 property.name(),
                 property.shape().jsonType(),
-                pointers.get(0),
+                pointers.getFirst(),
                 pointers.subList(1, pointers.size()),
                 values,
                 isRequired ? null : NullNode.getInstance(),
@@ -168,7 +168,7 @@ final class JacksonBinding implements Binding {
             return given.isString() && !field.values().isEmpty() ? ". " + EnumSpellings.ADVICE : "";
         }
         return shape.findProperty(property -> property.name().equals(field.name()) && property.isRequiredInBean())
-                .map(property -> ". " + JavaBeanRule.ADVICE)
+                .map(_ -> ". " + JavaBeanRule.ADVICE)
                 .orElse("");
     }
 

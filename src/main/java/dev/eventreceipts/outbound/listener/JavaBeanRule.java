@@ -167,13 +167,13 @@ final class JavaBeanRule {
                     .toArray();
             try {
                 return creator.createFromObjectWith(context, arguments);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException _) {
                 // The constructor checks its arguments, so only one without parameters can show the initial values.
             }
         }
         try {
             return creator.canCreateUsingDefault() ? creator.createUsingDefault(context) : null;
-        } catch (RuntimeException e) { // Each event is then rejected with this failure.
+        } catch (RuntimeException _) { // Each event is then rejected with this failure.
             return null;
         }
     }

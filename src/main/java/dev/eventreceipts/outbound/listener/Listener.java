@@ -33,7 +33,7 @@ final class Listener implements Handler {
     private static final Comparator<ContractPart> ORDER_OF_PARTS = Comparator.comparing(
                     (ContractPart part) -> part.types().toString())
             .thenComparing(
-                    part -> part.acceptedVersions().get(0),
+                    part -> part.acceptedVersions().getFirst(),
                     Comparator.comparingLong(AcceptedVersion::version).thenComparing(AcceptedVersion::nameOrNumber));
 
     /** The methods, sorted so that each has the same index as its part of the contract. */
@@ -141,7 +141,7 @@ final class Listener implements Handler {
 
     @Override
     public Limits limits() {
-        return methods.get(0).limits();
+        return methods.getFirst().limits();
     }
 
     @Override
@@ -159,8 +159,7 @@ final class Listener implements Handler {
         for (Input input : inputs) {
             ListenerMethod.Accepted event = accept(input);
             int part = contract.parts().indexOf(contract.partFor(input.event()));
-            byMethod.computeIfAbsent(methods.get(part), method -> new ArrayList<>())
-                    .add(event);
+            byMethod.computeIfAbsent(methods.get(part), _ -> new ArrayList<>()).add(event);
         }
         List<Call> calls = new ArrayList<>();
         byMethod.forEach((method, events) -> calls.add(method.prepare(events)));
@@ -188,7 +187,7 @@ final class Listener implements Handler {
         return switch (contract.verdictOnRecorded(event, input.storedProjection())) {
             case Verdict.Rejected rejected ->
                 throw new NonRetryableEventException(
-                        rejected.violations().get(0).detail());
+                        rejected.violations().getFirst().detail());
             case Verdict.Accepted skipped
             when skipped.isFiltered() ->
                 throw new NonRetryableEventException(name() + " now handles only events with " + skipped.filteredBy());

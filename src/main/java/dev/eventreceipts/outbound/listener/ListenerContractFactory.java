@@ -100,7 +100,7 @@ final class ListenerContractFactory {
                     .map(each -> each.withDataschema(AcceptedVersion.ANY_DATASCHEMA))
                     .toList();
         }
-        AcceptedVersion version = versions.isEmpty() ? AcceptedVersion.FIRST : versions.get(0);
+        AcceptedVersion version = versions.isEmpty() ? AcceptedVersion.FIRST : versions.getFirst();
         Assert.isTrue(
                 versions.size() <= 1 && !version.isPattern(),
                 "a dataschema identifies one version, so versions must be neither a list nor a pattern. Write one method for each dataschema, with the same id");
@@ -178,7 +178,7 @@ final class ListenerContractFactory {
         Producer example = producers.stream()
                 .filter(CloudEventsProducer.class::isInstance)
                 .findFirst()
-                .orElse(producers.get(0));
+                .orElse(producers.getFirst());
         return "the producers %s write their payloads in different styles. Name only producers of one style, as in from = \"%s\""
                 .formatted(names, example.name());
     }

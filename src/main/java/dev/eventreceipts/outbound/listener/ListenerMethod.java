@@ -200,7 +200,7 @@ final class ListenerMethod {
             }
         }
         Assert.isTrue(payloads.size() <= 1, "it has several parameters for Jackson to read. Nest them in one record");
-        return payloads.isEmpty() ? null : payloads.get(0);
+        return payloads.isEmpty() ? null : payloads.getFirst();
     }
 
     private Stream<Class<?>> parameterClasses() {
@@ -231,7 +231,7 @@ final class ListenerMethod {
 
     /** The only part of the {@link #contract}. */
     ContractPart part() {
-        return declared.parts().get(0);
+        return declared.parts().getFirst();
     }
 
     Handler.Limits limits() {
@@ -249,7 +249,7 @@ final class ListenerMethod {
     /** Creates the arguments for events that this method's contract has accepted. */
     Handler.Call prepare(List<Accepted> events) {
         Object[] arguments = parameterClasses()
-                .map(type -> takesLists() ? argumentList(type, events) : argument(type, events.get(0)))
+                .map(type -> takesLists() ? argumentList(type, events) : argument(type, events.getFirst()))
                 .toArray();
         return () -> {
             try {

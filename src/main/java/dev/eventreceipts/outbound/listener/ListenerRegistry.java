@@ -57,7 +57,7 @@ class ListenerRegistry implements ContractSource, Handler.Source {
                     try {
                         var found = new ListenerMethod(beans.getBean(name), method, annotation, producers, host);
                         methodsById
-                                .computeIfAbsent(found.contract().id(), id -> new ArrayList<>())
+                                .computeIfAbsent(found.contract().id(), _ -> new ArrayList<>())
                                 .add(found);
                         warnIfReadsBody(found);
                     } catch (InvalidSetupException e) {
@@ -174,7 +174,7 @@ class ListenerRegistry implements ContractSource, Handler.Source {
                     .getMetadataReader(type.getName())
                     .getAnnotationMetadata()
                     .hasAnnotatedMethods(WebhookListener.class.getName());
-        } catch (IOException e) { // A generated class has no file.
+        } catch (IOException _) { // A generated class has no file.
             return false;
         }
     }

@@ -62,7 +62,7 @@ record Shape(
         }
 
         private JsonPointer choosePointer(JsonNode parent) {
-            return pointers.size() == 1 ? pointers.get(0) : Field.choosePlace(pointers, parent);
+            return pointers.size() == 1 ? pointers.getFirst() : Field.choosePlace(pointers, parent);
         }
     }
 

@@ -496,7 +496,7 @@ final class ShapeFactory {
                     .flatMap(List::stream)
                     .forEach(subtype -> forType(context.constructType(subtype.getType()), inner));
             forType(type, inner);
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             // The member has its own deserializer, so Jackson need not be able to read the type.
         }
         return Shape.WHOLE;

@@ -44,7 +44,7 @@ final class StripeBinding implements Binding {
 
     private static final String SDK = "stripe-java " + readConstant("VERSION");
     private static final AcceptedVersion READABLE =
-            AcceptedVersion.fromNames(List.of(findReadableVersions())).get(0);
+            AcceptedVersion.fromNames(List.of(findReadableVersions())).getFirst();
 
     /** The classes of Stripe's API v2, whose thin events contain no object that the SDK could read. */
     private static final Pattern API_V2_CLASS = Pattern.compile("com\\.stripe\\.(events|model\\.v2)\\..*");
@@ -188,7 +188,7 @@ final class StripeBinding implements Binding {
     private static @Nullable StripeObject objectOf(JsonNode data) {
         try {
             return toEvent(data).getDataObjectDeserializer().getObject().orElse(null);
-        } catch (RuntimeException e) { // The SDK throws many kinds, and their messages may quote the payload.
+        } catch (RuntimeException _) { // The SDK throws many kinds, and their messages may quote the payload.
             return null;
         }
     }

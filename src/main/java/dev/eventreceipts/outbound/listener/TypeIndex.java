@@ -118,7 +118,7 @@ final class TypeIndex {
             JavaType named = id.isEmpty() ? null : subtypes.getTypeIdResolver().typeFromId(context, id);
             Class<?> subtype = named == null ? subtypes.getDefaultImpl() : named.getRawClass();
             return subtype == null ? null : new Typed(mapper.constructType(subtype), json, member, wrapper);
-        } catch (RuntimeException e) { // Jackson reports the invalid id when it reads the value.
+        } catch (RuntimeException _) { // Jackson reports the invalid id when it reads the value.
             return null;
         }
     }

@@ -65,7 +65,7 @@ final class Validation extends ValueDeserializerModifier {
     /** @throws IllegalArgumentException if the class has constraints that cannot be checked */
     Optional<ConstraintChecker> findConstraints(Class<?> type) {
         return byClass.computeIfAbsent(
-                type, key -> hasConstraints(type) ? Optional.of(new ConstraintChecker(host, type)) : Optional.empty());
+                type, _ -> hasConstraints(type) ? Optional.of(new ConstraintChecker(host, type)) : Optional.empty());
     }
 
     /**

@@ -64,7 +64,7 @@ public class DecisionStore {
                 .param("newState", decision.state().toString())
                 .param("consumersWithTarget", SqlValues.array(String.class, consumersWithTarget))
                 .param("ids", SqlValues.ids(ids))
-                .query((row, number) -> row.getObject(1, UUID.class))
+                .query(SqlValues.ID)
                 .list();
         return idsOrNulls.stream().filter(Objects::nonNull).toList();
     }
@@ -91,7 +91,7 @@ public class DecisionStore {
     public List<String> findConsumers(List<UUID> ids) {
         return jdbc.sql("select distinct consumer from event_receipts_outbox where receipt = any(?)")
                 .param(SqlValues.ids(ids))
-                .query((row, number) -> row.getString(1))
+                .query((row, _) -> row.getString(1))
                 .list();
     }
 

@@ -50,7 +50,7 @@ public final class Failures {
     }
 
     public static Throwable findRootCause(Throwable failure) {
-        return withCauses(failure).reduce(failure, (outer, inner) -> inner);
+        return withCauses(failure).reduce(failure, (_, inner) -> inner);
     }
 
     /**

@@ -47,12 +47,12 @@ public record MessageBatch(List<Item> items) {
     /** @throws IllegalStateException if it has several messages */
     public Item single() {
         Assert.state(!isShared(), "Only one message was expected");
-        return items.get(0);
+        return items.getFirst();
     }
 
     /** Runs work in the span of the message. Work for several messages belongs to the trace of the first one. */
     public void run(Runnable work) {
-        EventSpan first = items.get(0).span;
+        EventSpan first = items.getFirst().span;
         if (isShared()) {
             first.runForBatch(work);
         } else {

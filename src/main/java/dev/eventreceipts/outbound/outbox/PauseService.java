@@ -121,7 +121,7 @@ public class PauseService implements SmartInitializingSingleton {
     /** When the consumer was resumed; empty unless its backoff has yet to be skipped. */
     Optional<Instant> findUnfinishedResume(String consumer) {
         String sql = "select changed_at from event_receipts_pause where consumer = ? and retry_due";
-        return jdbc.query(sql, (row, number) -> SqlValues.readInstant(row, "changed_at"), consumer).stream()
+        return jdbc.query(sql, (row, _) -> SqlValues.readInstant(row, "changed_at"), consumer).stream()
                 .findFirst();
     }
 
@@ -133,7 +133,7 @@ public class PauseService implements SmartInitializingSingleton {
     public List<Pause> findAll() {
         return jdbc.query(
                 "select consumer, operator, changed_at, reason from event_receipts_pause where paused",
-                (row, number) -> new Pause(
+                (row, _) -> new Pause(
                         row.getString("consumer"),
                         row.getString("operator"),
                         SqlValues.readInstant(row, "changed_at"),

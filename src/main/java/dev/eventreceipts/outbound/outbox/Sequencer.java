@@ -165,7 +165,7 @@ public class Sequencer {
      */
     Progress advance(Pipeline pipeline, String consumer, Instant bound, @Nullable Set<UUID> scope) {
         Map<String, Object> range = Map.of("consumer", consumer, "bound", SqlValues.timestamp(bound));
-        Result<List<String>> lock = pipeline.query(LOCK_IF_DUE, range, (row, number) -> row.getString(1));
+        Result<List<String>> lock = pipeline.query(LOCK_IF_DUE, range, (row, _) -> row.getString(1));
         Map<UUID, UUID> due =
                 scope == null ? findChecks(pipeline, FIND_DUE, range) : findChecksInScope(pipeline, range, scope);
         if (due.isEmpty()) {
@@ -261,8 +261,8 @@ public class Sequencer {
      * this order, they are sent as 10:15, 10:30, deletion.
      */
     private static Candidate chooseFirst(Pipeline pipeline, List<Candidate> waiting) {
-        Candidate first = waiting.get(0);
-        Candidate last = waiting.get(waiting.size() - 1);
+        Candidate first = waiting.getFirst();
+        Candidate last = waiting.getLast();
         return last.position.isOlderThan(first.position) && !hasEarlierArrival(pipeline, last) ? last : first;
     }
 
@@ -276,7 +276,7 @@ public class Sequencer {
                 SqlValues.timestamp(message.position.arrivedAt()),
                 "place",
                 message.position.place());
-        return !pipeline.query(FIND_EARLIER_ARRIVAL, parameters, (row, number) -> true)
+        return !pipeline.query(FIND_EARLIER_ARRIVAL, parameters, (_, _) -> true)
                 .get()
                 .isEmpty();
     }

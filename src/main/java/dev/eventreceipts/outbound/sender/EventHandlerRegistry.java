@@ -48,7 +48,7 @@ class EventHandlerRegistry implements Handler.Source {
 
         @Override
         public Call prepare(List<Input> inputs) {
-            Input input = inputs.get(0);
+            Input input = inputs.getFirst();
             return () -> handler.handle(input.receipt(), CloudEventWriter.toSdkEvent(input.event()));
         }
     }

@@ -145,7 +145,7 @@ final class HandlerSender implements Sender {
             List<Handler.Input> inputs = batch.items().stream()
                     .map(item -> toInput(item.message(), active))
                     .toList();
-            return runWithTimeout(batch, inputs.get(0), handler.prepare(inputs));
+            return runWithTimeout(batch, inputs.getFirst(), handler.prepare(inputs));
         } catch (NonRetryableEventException e) {
             // Only prepare throws this directly. The handler's own exceptions arrive in an ExecutionException.
             return logPermanentFailure(failures.unfit(e), batch, e);
@@ -199,7 +199,7 @@ final class HandlerSender implements Sender {
             }
             logFailureAfterCommit(batch, e);
             return mode.success();
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             return abort(execution, batch);
         }
     }
@@ -210,7 +210,7 @@ final class HandlerSender implements Sender {
         execution.abort();
         // If the batch has several messages, it is unknown which one has caused the timeout.
         OutboxMessage cause = batch.isShared() ? null : batch.single().message();
-        hanging.add(execution, batch.items().get(0).message().consumer(), cause);
+        hanging.add(execution, batch.items().getFirst().message().consumer(), cause);
         if (execution.hasSucceeded()) {
             logTimeoutAfterCommit(batch, location);
             return mode.success();

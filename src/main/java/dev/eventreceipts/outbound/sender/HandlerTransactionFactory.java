@@ -179,7 +179,7 @@ final class HandlerTransactionFactory {
      *     listener ask for different transactions
      */
     TransactionDefinition define(Handler handler, Duration timeout) {
-        Handler.BeanMethod first = handler.methods().get(0);
+        Handler.BeanMethod first = handler.methods().getFirst();
         TransactionDefinition definition = define(handler, first, timeout);
         for (Handler.BeanMethod other : handler.methods()) {
             if (!define(handler, other, timeout).equals(definition)) {

@@ -56,9 +56,8 @@ public class HeldBackMessages {
     void noteReceived(MessagesRecorded recorded) {
         if (isTest) {
             recorded.receipts()
-                    .forEach(
-                            receipt -> received.computeIfAbsent(receipt.consumer(), id -> ConcurrentHashMap.newKeySet())
-                                    .add(receipt.id()));
+                    .forEach(receipt -> received.computeIfAbsent(receipt.consumer(), _ -> ConcurrentHashMap.newKeySet())
+                            .add(receipt.id()));
         }
     }
 

@@ -86,9 +86,9 @@ final class PendingCacheChanges implements TransactionSynchronization {
     /** Turns the put of an entry, or those of {@link #ALL_KEYS}, into an eviction. */
     void discardPut(Cache cache, Object key) {
         if (ALL_KEYS.equals(key)) {
-            discardPuts((entry, change) -> entry.cache().equals(cache));
+            discardPuts((entry, _) -> entry.cache().equals(cache));
         } else {
-            changes.computeIfPresent(new Entry(cache, key), (entry, change) -> new Change(change.number(), null));
+            changes.computeIfPresent(new Entry(cache, key), (_, change) -> new Change(change.number(), null));
         }
     }
 
@@ -118,7 +118,7 @@ final class PendingCacheChanges implements TransactionSynchronization {
     @Override
     public void savepointRollback(Object savepoint) {
         long first = savepoints.getOrDefault(savepoint, 0L);
-        discardPuts((entry, change) -> change.number() >= first);
+        discardPuts((_, change) -> change.number() >= first);
     }
 
     @Override
@@ -130,7 +130,7 @@ final class PendingCacheChanges implements TransactionSynchronization {
     @Override
     public void afterCompletion(int status) {
         if (status != STATUS_COMMITTED) {
-            discardPuts((entry, change) -> true);
+            discardPuts((_, _) -> true);
             apply();
         }
     }

@@ -130,7 +130,7 @@ class SenderRegistry implements Sender.Source, AutoCloseable {
 
     /** Each handler counts as at least one consumer, and several contracts may name the same handler. */
     private static boolean hasSeveralConsumers(List<TargetSettings> handlers, ContractRegistry contracts) {
-        String first = handlers.get(0).name();
+        String first = handlers.getFirst().name();
         return handlers.size() > 1
                 || contracts.lastLoaded().all().stream()
                                 .filter(contract -> first.equals(contract.deliverTo()))

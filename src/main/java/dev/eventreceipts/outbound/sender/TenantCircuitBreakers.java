@@ -60,7 +60,7 @@ final class TenantCircuitBreakers {
 
     /** Lets a retried message end the hold of its own tenant. */
     synchronized void admitRetriedMessages() {
-        holds.replaceAll((tenant, hold) -> new Hold(hold.until, true));
+        holds.replaceAll((_, hold) -> new Hold(hold.until, true));
     }
 
     synchronized void reset() {
@@ -79,7 +79,7 @@ final class TenantCircuitBreakers {
             return Optional.of(rateLimited(Duration.between(now, hold.until)));
         }
         holds.remove(tenant);
-        outages.computeIfPresent(tenant, (key, outage) -> new Outage(outage.failures, now, outage.heldBack));
+        outages.computeIfPresent(tenant, (_, outage) -> new Outage(outage.failures, now, outage.heldBack));
         return Optional.empty();
     }
 

@@ -113,7 +113,7 @@ final class TopicSender implements Sender {
             // because that fails while no broker's name resolves.
             producers.createProducer().send(record).get(target.timeout().toMillis(), TimeUnit.MILLISECONDS);
             return AttemptResult.confirmed("stored");
-        } catch (TimeoutException e) {
+        } catch (TimeoutException _) {
             return AttemptResult.unanswered("No answer within " + target.timeoutAsText());
         } catch (ExecutionException e) {
             boolean isTooLarge = e.getCause() instanceof RecordTooLargeException;

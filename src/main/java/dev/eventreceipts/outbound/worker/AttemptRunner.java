@@ -63,10 +63,10 @@ final class AttemptRunner {
         batch.run(() -> {
             List<Attempt> attempts = send(batch);
             try {
-                log.logResult(batch, attempts.get(0));
+                log.logResult(batch, attempts.getFirst());
             } finally { // Logging reads the application's exception, which may throw.
                 batchEnded(batch, attempts);
-                endSpans(batch, attempts.get(0).result());
+                endSpans(batch, attempts.getFirst().result());
             }
         });
     }
@@ -110,7 +110,7 @@ final class AttemptRunner {
     private AttemptResult toResult(MessageBatch batch, Throwable failure) {
         try {
             return sender.resultOfException(batch, failure);
-        } catch (RuntimeException | Error unreadable) {
+        } catch (RuntimeException | Error _) {
             return sender.resultOfException();
         }
     }
@@ -119,7 +119,7 @@ final class AttemptRunner {
     private void batchEnded(MessageBatch batch, List<Attempt> attempts) {
         List<OutboxMessage> sent = batch.messages();
         sent.forEach(leasedMessages::unload);
-        Attempt first = attempts.get(0);
+        Attempt first = attempts.getFirst();
         adaptBatchLimit(Objects.requireNonNull(first.duration()));
         if (batch.isRolledBackBy(first.result())) {
             leasedMessages.addRolledBack(sent);
@@ -136,8 +136,8 @@ final class AttemptRunner {
     }
 
     private void handOver(List<Attempt> attempts) {
-        boolean isAlreadyStored =
-                sender.confirmsInOwnTransaction() && attempts.get(0).result().isConfirmed();
+        boolean isAlreadyStored = sender.confirmsInOwnTransaction()
+                && attempts.getFirst().result().isConfirmed();
         if (isAlreadyStored) {
             attempts.forEach(ended -> publisher.publishEvent(AttemptEnded.of(ended)));
         } else {
@@ -149,7 +149,7 @@ final class AttemptRunner {
      * Counts a rate-limited batch as one refusal, and gives up the prefetched messages if the circuit breaker opens.
      */
     private void reportToPlanner(List<Attempt> attempts) {
-        int counted = attempts.get(0).result().isRateLimited() ? 1 : attempts.size();
+        int counted = attempts.getFirst().result().isRateLimited() ? 1 : attempts.size();
         attempts.stream().limit(counted).forEach(this::reportToPlanner);
         attempts.stream()
                 .skip(counted)

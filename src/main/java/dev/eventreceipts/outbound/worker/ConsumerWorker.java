@@ -250,7 +250,7 @@ final class ConsumerWorker {
     private void awaitNextRound() {
         try {
             if (hasWorkLeft() || rounds.needsRepetition()) {
-                boolean unused = wakeUps.tryAcquire(rounds.pause().toMillis(), TimeUnit.MILLISECONDS);
+                var _ = wakeUps.tryAcquire(rounds.pause().toMillis(), TimeUnit.MILLISECONDS);
             } else {
                 wakeUps.acquire();
             }

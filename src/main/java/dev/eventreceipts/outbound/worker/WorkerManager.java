@@ -184,7 +184,7 @@ public class WorkerManager implements SmartLifecycle, HealthIndicator {
             for (ConsumerWorker worker : retired) {
                 worker.awaitEnd(sinceStop);
             }
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             workers.clear();

@@ -51,7 +51,7 @@ public class AuditItemTable {
     public void add(UUID entry, List<String> targets) {
         Function<String, UUID> id = target -> UUID.nameUUIDFromBytes((entry + target).getBytes(StandardCharsets.UTF_8));
         writer.insertMissing(new Rows<>("event_receipts_audit_item", targets, "id", id)
-                .column("entry", UUID.class, target -> entry)
+                .column("entry", UUID.class, _ -> entry)
                 .column("target", String.class, target -> target));
     }
 
@@ -67,10 +67,10 @@ public class AuditItemTable {
                 .jdbc()
                 .query(
                         "select at from event_receipts_audit_entry where id = ?",
-                        (row, number) -> SqlValues.timestamp(SqlValues.readInstant(row, "at")),
+                        (row, _) -> SqlValues.timestamp(SqlValues.readInstant(row, "at")),
                         entry)
                 .stream()
-                .flatMap(at -> writer.jdbc().query(select, (row, number) -> row.getString(1), at, entry).stream())
+                .flatMap(at -> writer.jdbc().query(select, (row, _) -> row.getString(1), at, entry).stream())
                 .filter(target -> target.startsWith(path))
                 .map(target -> UUID.fromString(target.substring(path.length())))
                 .toList();
@@ -82,7 +82,7 @@ public class AuditItemTable {
         return writer.jdbc()
                 .query(
                         findSql,
-                        (row, number) -> new Action(
+                        (row, _) -> new Action(
                                 SqlValues.readInstant(row, "at"),
                                 row.getString("operator"),
                                 row.getString("action"),

@@ -62,8 +62,7 @@ final class ApiRoleRevoker {
 
     /** Returns the statement that revokes the present privileges; empty if there are none. */
     private static Optional<String> buildRevoke(JdbcTemplate jdbc) {
-        List<Grant> grants =
-                jdbc.query(FIND_GRANTS, (row, number) -> new Grant(row.getString(1), row.getString(2)), TABLES);
+        List<Grant> grants = jdbc.query(FIND_GRANTS, (row, _) -> new Grant(row.getString(1), row.getString(2)), TABLES);
         if (grants.isEmpty()) {
             return Optional.empty();
         }
@@ -78,7 +77,7 @@ final class ApiRoleRevoker {
         String limits = "set local lock_timeout = '5s'; set local idle_in_transaction_session_timeout = '5s'; ";
         try {
             new TransactionTemplate(new JdbcTransactionManager(owner))
-                    .executeWithoutResult(status -> new JdbcTemplate(owner).execute(limits + revoke));
+                    .executeWithoutResult(_ -> new JdbcTemplate(owner).execute(limits + revoke));
         } catch (DataAccessException | TransactionException e) {
             log.debug("The privileges could not be revoked", e);
         }

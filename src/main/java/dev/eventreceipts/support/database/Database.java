@@ -117,7 +117,7 @@ public class Database implements AutoCloseable {
      */
     public <T> T inWriteTransaction(Supplier<T> work) {
         try {
-            return transactions.execute(status -> {
+            return transactions.execute(_ -> {
                 joinAsWriter();
                 return work.get();
             });
@@ -145,7 +145,7 @@ public class Database implements AutoCloseable {
         Assert.state(
                 !TransactionSynchronizationManager.isActualTransactionActive(),
                 "A pipelined transaction cannot join another one");
-        return transactionsWithoutJpa.execute(status -> {
+        return transactionsWithoutJpa.execute(_ -> {
             var transaction = new PipelinedTransaction(dialect, shared.jdbc());
             dialect.beginOwnTransaction(transaction, MAX_IDLE_TIME);
             dialect.beginWriting(transaction, LOCK_TIMEOUT);
@@ -208,7 +208,7 @@ public class Database implements AutoCloseable {
         return withCauses(failure)
                 .map(Throwable::getMessage)
                 .filter(Objects::nonNull)
-                .reduce(failure.toString(), (outer, inner) -> inner);
+                .reduce(failure.toString(), (_, inner) -> inner);
     }
 
     private static Stream<Throwable> withCauses(Throwable failure) {

@@ -165,7 +165,7 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
      */
     default <T> Specification<T> hasKeyIn(JdbcTemplate jdbc, String table, List<KeyRange> ranges) {
         List<UUID> keys = findKeys(jdbc, table, ranges);
-        return (row, query, criteria) -> row.get("id").in(keys);
+        return (row, _, _) -> row.get("id").in(keys);
     }
 
     /** A range of keys that includes both ends. It must not contain more than 1,000 rows. */

@@ -188,7 +188,7 @@ final class H2Dialect implements Dialect {
         for (Object[] row : rows) {
             try {
                 jdbc.update(insert, row);
-            } catch (DuplicateKeyException e) {
+            } catch (DuplicateKeyException _) {
                 // The row exists. On H2, the transaction can go on after a failed statement.
             }
         }

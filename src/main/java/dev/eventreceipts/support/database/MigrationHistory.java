@@ -73,7 +73,7 @@ final class MigrationHistory {
      */
     static void removeFailedMigrations(Configuration flyway) {
         var jdbc = new JdbcTemplate(flyway.getDataSource());
-        new TransactionTemplate(new JdbcTransactionManager(flyway.getDataSource())).executeWithoutResult(status -> {
+        new TransactionTemplate(new JdbcTransactionManager(flyway.getDataSource())).executeWithoutResult(_ -> {
             String schema = jdbc.queryForObject(
                     "select quote_ident(coalesce(?, current_schema))", String.class, flyway.getDefaultSchema());
             jdbc.update("delete from %s.%s where not success".formatted(schema, flyway.getTable()));

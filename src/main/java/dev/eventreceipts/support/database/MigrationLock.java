@@ -68,6 +68,6 @@ final class MigrationLock {
 
     private static Optional<Holder> findHolder(JdbcTemplate jdbc, String schema) {
         return DataAccessUtils.optionalResult(
-                jdbc.query(FIND_HOLDER, (row, number) -> new Holder(row.getInt(1), row.getBoolean(2)), key(schema)));
+                jdbc.query(FIND_HOLDER, (row, _) -> new Holder(row.getInt(1), row.getBoolean(2)), key(schema)));
     }
 }

@@ -239,7 +239,7 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
                 ) snapshots (holder, age, since)
                 where age >= 10000 or (age > 0 and since < now() - interval '5 minutes')
                 order by age desc, since limit 1""";
-        return jdbc.query(sql, (row, number) -> row.getString(1)).stream().findFirst();
+        return jdbc.query(sql, (row, _) -> row.getString(1)).stream().findFirst();
     }
 
     @Override
@@ -400,7 +400,7 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     /** The planner assumes that the array has ten keys, so it uses the primary key whatever the statistics say. */
     @Override
     public <T> Specification<T> hasKeyIn(JdbcTemplate jdbc, String table, List<KeyRange> ranges) {
-        return (row, query, builder) -> {
+        return (row, _, builder) -> {
             var criteria = (HibernateCriteriaBuilder) builder;
             return criteria.equal(
                     row.get("id"),

@@ -127,7 +127,7 @@ final class PostgresTemplate extends JdbcTemplate {
             if (!isConflict || !isAutoCommitted()) {
                 throw e;
             }
-            return new TransactionTemplate(dialect.createTransactionManager(this)).execute(status -> {
+            return new TransactionTemplate(dialect.createTransactionManager(this)).execute(_ -> {
                 dialect.beginOwnTransaction(this, maxIdleTime);
                 return statement.get();
             });

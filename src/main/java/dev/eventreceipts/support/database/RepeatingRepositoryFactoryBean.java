@@ -38,7 +38,7 @@ public final class RepeatingRepositoryFactoryBean<R extends Repository<T, I>, T,
         MethodInterceptor repeat =
                 call -> invoke(call, () -> beans.getBean("transactionManager", PlatformTransactionManager.class));
         addRepositoryFactoryCustomizer(
-                factory -> factory.addRepositoryProxyPostProcessor((proxy, information) -> proxy.addAdvice(repeat)));
+                factory -> factory.addRepositoryProxyPostProcessor((proxy, _) -> proxy.addAdvice(repeat)));
     }
 
     private static @Nullable Object invoke(MethodInvocation call, Supplier<PlatformTransactionManager> manager)
@@ -56,8 +56,7 @@ public final class RepeatingRepositoryFactoryBean<R extends Repository<T, I>, T,
             }
             var readOnly = new TransactionTemplate(manager.get());
             readOnly.setReadOnly(true);
-            return readOnly.execute(status -> Optional.ofNullable(proceed(call)))
-                    .orElse(null);
+            return readOnly.execute(_ -> Optional.ofNullable(proceed(call))).orElse(null);
         }
     }
 

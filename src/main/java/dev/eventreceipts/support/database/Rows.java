@@ -78,7 +78,7 @@ public final class Rows<T> {
     }
 
     String keyColumn() {
-        return columns.get(0).name();
+        return columns.getFirst().name();
     }
 
     boolean isEmpty() {
@@ -142,7 +142,7 @@ public final class Rows<T> {
      */
     String insertSql(String unnestedArrays) {
         List<String> names = columns.stream().map(Column::name).toList();
-        Stream<String> timePlaceholders = times.keySet().stream().map(name -> "?::timestamp with time zone");
+        Stream<String> timePlaceholders = times.keySet().stream().map(_ -> "?::timestamp with time zone");
         return "insert into %s (%s) select %s from %s as input (%s)%s"
                 .formatted(
                         table,
@@ -169,7 +169,7 @@ public final class Rows<T> {
         List<String> names = new ArrayList<>(times.keySet());
         columns.forEach(column -> names.add(column.name()));
         return "insert into %s (%s) values (%s)"
-                .formatted(table, join(names.stream()), join(names.stream().map(name -> "?")));
+                .formatted(table, join(names.stream()), join(names.stream().map(_ -> "?")));
     }
 
     /** The parameters of {@link #insertOneSql}. */

@@ -18,7 +18,7 @@ public final class BackgroundThread extends Thread {
     public static void excludeFrom(ObservationRegistry observations, String ownPrefix) {
         observations
                 .observationConfig()
-                .observationPredicate((name, context) ->
+                .observationPredicate((name, _) ->
                         !(currentThread() instanceof BackgroundThread) || (name != null && name.startsWith(ownPrefix)));
     }
 }

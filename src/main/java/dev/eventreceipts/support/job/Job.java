@@ -150,7 +150,7 @@ public class Job {
                     .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .readValue(selection);
             return true;
-        } catch (JacksonException e) {
+        } catch (JacksonException _) {
             return false;
         }
     }

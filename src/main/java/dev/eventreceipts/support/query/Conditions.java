@@ -20,7 +20,7 @@ public final class Conditions {
      *     empty. A sender can cause either, and neither a filter nor an incident's cause distinguishes them
      */
     public static <T> Specification<T> equal(String path, @Nullable Object value) {
-        return (row, query, criteria) -> {
+        return (row, _, criteria) -> {
             if (value == null) {
                 return null;
             }
@@ -32,7 +32,7 @@ public final class Conditions {
 
     /** @param prefix null matches every row */
     public static <T> Specification<T> startsWith(String path, @Nullable String prefix) {
-        return (row, query, criteria) -> prefix == null
+        return (row, _, criteria) -> prefix == null
                 ? null
                 : criteria.like(find(row, path), EscapeCharacter.DEFAULT.escape(prefix) + "%", '\\');
     }
@@ -43,7 +43,7 @@ public final class Conditions {
     }
 
     public static <T> Specification<T> idIn(Collection<UUID> ids) {
-        return (row, query, criteria) -> row.get("id").in(ids);
+        return (row, _, _) -> row.get("id").in(ids);
     }
 
     /**
@@ -51,7 +51,7 @@ public final class Conditions {
      */
     public static <T> Specification<T> between(String time, @Nullable Instant from, @Nullable Instant to) {
         Specification<T> since =
-                (row, query, criteria) -> from == null ? null : criteria.greaterThanOrEqualTo(row.get(time), from);
-        return since.and((row, query, criteria) -> to == null ? null : criteria.lessThan(row.get(time), to));
+                (row, _, criteria) -> from == null ? null : criteria.greaterThanOrEqualTo(row.get(time), from);
+        return since.and((row, _, criteria) -> to == null ? null : criteria.lessThan(row.get(time), to));
     }
 }

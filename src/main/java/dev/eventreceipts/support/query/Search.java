@@ -64,7 +64,7 @@ public final class Search<T> {
     private @Nullable Instant to;
     private List<String> associations = List.of();
     private @Nullable String payload;
-    private Slice.Finder slices = (start, anyDirection) -> Slice.ALL;
+    private Slice.Finder slices = (_, _) -> Slice.ALL;
 
     /**
      * A search for all rows of a table.
@@ -138,12 +138,12 @@ public final class Search<T> {
     /** Examines only the rows with these ids, which are read by their primary key. */
     public Search<T> among(Collection<UUID> ids) {
         Slice only = new Slice(List.copyOf(ids), null);
-        return inSlices((start, order) -> only);
+        return inSlices((_, _) -> only);
     }
 
     /** Examines only the rows that meet a condition for which the database can only use the primary key. */
     public Search<T> among(Specification<T> keys) {
-        this.slices = (start, order) -> Slice.ALL;
+        this.slices = (_, _) -> Slice.ALL;
         this.keys = keys;
         return this;
     }
@@ -350,7 +350,7 @@ public final class Search<T> {
      * earlier ones.
      */
     private Specification<T> isBeyond(Position position, boolean after) {
-        return (row, query, criteria) -> {
+        return (row, _, criteria) -> {
             Path<UUID> id = row.get("id");
             var byId = after ? criteria.greaterThan(id, position.id()) : criteria.lessThan(id, position.id());
             if (timeAttribute == null) {

@@ -61,7 +61,7 @@ public final class JwtVerifier {
         }
         try {
             return decoder.decode(token).getExpiresAt() != null;
-        } catch (BadJwtException | ClassCastException | IllegalArgumentException e) {
+        } catch (BadJwtException | ClassCastException | IllegalArgumentException _) {
             // Spring's validators throw the last two for a signed claim of an unexpected type.
             return false;
         } catch (JwtException e) {
@@ -82,7 +82,7 @@ public final class JwtVerifier {
         JWTClaimsSet claims;
         try {
             claims = SignedJWT.parse(token).getJWTClaimsSet();
-        } catch (ParseException | RuntimeException e) { // Nimbus throws unchecked exceptions for some malformed tokens.
+        } catch (ParseException | RuntimeException _) { // Nimbus throws unchecked exceptions for some malformed tokens.
             return false;
         }
         return issuer.equals(claims.getIssuer()) && claims.getAudience().contains(audience) && isExpected.test(claims);

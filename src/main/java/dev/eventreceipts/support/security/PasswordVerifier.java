@@ -44,8 +44,7 @@ class PasswordVerifier extends BCryptPasswordEncoder {
         final Bucket failures = Buckets.refilledEachMinute(FAILURES_PER_MINUTE);
     }
 
-    private final ConcurrentLruCache<String, Client> clients =
-            new ConcurrentLruCache<>(10_000, network -> new Client());
+    private final ConcurrentLruCache<String, Client> clients = new ConcurrentLruCache<>(10_000, _ -> new Client());
     private final Semaphore cpu = new Semaphore(1, true);
     private final AtomicInteger waiting = new AtomicInteger();
     private final Set<String> verifiedDigests = ConcurrentHashMap.newKeySet();

@@ -49,7 +49,7 @@ public final class RequestOrigin {
             return address instanceof Inet6Address
                     ? HexFormat.of().formatHex(address.getAddress(), 0, 6).replaceAll(".{4}", "$0:") + ":/48"
                     : address.getHostAddress();
-        } catch (UnknownHostException e) {
+        } catch (UnknownHostException _) {
             return "";
         }
     }
@@ -74,7 +74,7 @@ public final class RequestOrigin {
             return site == null
                     ? CorsUtils.isCorsRequest(request)
                     : !site.equals("same-origin") && !site.equals("none");
-        } catch (IllegalArgumentException | IllegalStateException e) { // The origin is not a URL.
+        } catch (IllegalArgumentException | IllegalStateException _) { // The origin is not a URL.
             return true;
         }
     }

@@ -89,7 +89,7 @@ class SecurityConfiguration {
             public @Nullable SavedRequest getRequest(HttpServletRequest request, HttpServletResponse response) {
                 try {
                     return super.getRequest(request, response);
-                } catch (IllegalArgumentException e) { // The cookie does not contain a URL.
+                } catch (IllegalArgumentException _) { // The cookie does not contain a URL.
                     return null;
                 }
             }
@@ -118,7 +118,7 @@ class SecurityConfiguration {
         return authorize(http.securityMatcher("/", "/console/**"))
                 .formLogin(form -> form.loginPage(LOGIN)
                         .successHandler(afterLogin)
-                        .failureHandler((request, response, failure) ->
+                        .failureHandler((request, response, _) ->
                                 response.sendRedirect(request.getContextPath() + LOGIN + "?error")))
                 .logout(logout -> logout.logoutUrl("/console/logout"))
                 .csrf(csrf -> csrf.csrfTokenRepository(tokens))
@@ -126,7 +126,7 @@ class SecurityConfiguration {
                 .requestCache(cache -> cache.requestCache(pageBeforeLogin))
                 // When the session has expired, htmx reloads the whole page, which leads to the login.
                 .exceptionHandling(errors -> errors.defaultAuthenticationEntryPointFor(
-                                (request, response, failure) -> response.setHeader("HX-Refresh", "true"),
+                                (_, response, _) -> response.setHeader("HX-Refresh", "true"),
                                 request -> request.getHeader("HX-Request") != null)
                         .defaultAuthenticationEntryPointFor(
                                 new LoginUrlAuthenticationEntryPoint(LOGIN), AnyRequestMatcher.INSTANCE)
@@ -235,8 +235,8 @@ class SecurityConfiguration {
     @Bean
     HttpFirewall firewall() {
         StrictHttpFirewall firewall = new StrictHttpFirewall();
-        firewall.setAllowedHeaderNames(name -> true);
-        firewall.setAllowedHeaderValues(value -> true);
+        firewall.setAllowedHeaderNames(_ -> true);
+        firewall.setAllowedHeaderValues(_ -> true);
         for (int character = 0; character < 128; character++) {
             if (Character.isLetterOrDigit(character) || character == '-' || character == '_') {
                 firewall.getEncodedUrlBlocklist()

@@ -247,8 +247,7 @@ final class SingleSignOn {
      * 500 ms for the keys (spring-security#18195). This one loads the keys at each login, so it always knows a new key.
      */
     private JwtDecoder createIdTokenDecoder(ClientRegistration client) {
-        NimbusJwtDecoder decoder = NimbusJwtDecoder.withJwkSource(
-                        (selector, context) -> selector.select(loadKeys(client)))
+        NimbusJwtDecoder decoder = NimbusJwtDecoder.withJwkSource((selector, _) -> selector.select(loadKeys(client)))
                 .jwsAlgorithms(algorithms -> algorithms.addAll(List.of(SignatureAlgorithm.values())))
                 .build();
         decoder.setJwtValidator(JwtValidators.createDefaultWithValidators(List.of(new OidcIdTokenValidator(client))));
@@ -272,7 +271,7 @@ final class SingleSignOn {
      */
     private OidcUser loadOperator(OidcUserRequest login) {
         OidcUserService users = new OidcUserService();
-        users.setOauth2UserService(request -> loadUserInfo(login));
+        users.setOauth2UserService(_ -> loadUserInfo(login));
         OidcUser user = users.loadUser(login);
         String nameClaim = findNameClaim(user.getClaims());
         Role role = settings.findRole(user.getClaims())
@@ -310,7 +309,7 @@ final class SingleSignOn {
     private static Map<String, Object> readClaims(String token) {
         try {
             return SignedJWT.parse(token).getJWTClaimsSet().getClaims();
-        } catch (ParseException e) {
+        } catch (ParseException _) {
             return Map.of();
         }
     }
@@ -343,9 +342,9 @@ final class SingleSignOn {
     }
 
     void addToApi(HttpSecurity http) {
-        http.oauth2ResourceServer(api -> api.authenticationManagerResolver(request -> this::verifyToken)
+        http.oauth2ResourceServer(api -> api.authenticationManagerResolver(_ -> this::verifyToken)
                 .accessDeniedHandler(new AccessDeniedHandlerImpl()) // The default would answer 403 without a problem.
-                .authenticationEntryPoint((request, response, failure) -> {
+                .authenticationEntryPoint((_, response, failure) -> {
                     // Offers Basic as well as Bearer, because some clients send a password only after this challenge.
                     response.addHeader(HttpHeaders.WWW_AUTHENTICATE, "Basic realm=\"event-receipts\"");
                     response.addHeader(HttpHeaders.WWW_AUTHENTICATE, "Bearer realm=\"event-receipts\"");

@@ -162,7 +162,7 @@ class ApiErrorHandler extends ResponseEntityExceptionHandler {
             return "%s must be %s.".formatted(mismatch.getPropertyName(), FORMATS.get(type));
         }
         if (e instanceof MethodArgumentNotValidException invalid) {
-            return invalidParameter(invalid.getFieldErrors().get(0).unwrap(TypeMismatchException.class));
+            return invalidParameter(invalid.getFieldErrors().getFirst().unwrap(TypeMismatchException.class));
         }
         if (e.getCause() instanceof UnrecognizedPropertyException unknown) {
             return unknown.getKnownPropertyIds().stream()

@@ -44,7 +44,7 @@ public final class MalformedUrlHandler extends HttpFilter {
         try {
             new URI(request.getRequestURI());
             return true;
-        } catch (URISyntaxException e) {
+        } catch (URISyntaxException _) {
             return false;
         }
     }

@@ -61,7 +61,7 @@ public class OperatorTextValidator extends RequestBodyAdviceAdapter {
         Map<String, String[]> parameters;
         try {
             parameters = request.getParameterMap();
-        } catch (IllegalStateException e) { // Servlet 6.1 section 3.1
+        } catch (IllegalStateException _) { // Servlet 6.1 section 3.1
             throw new ProblemException(
                     ProblemType.INVALID_PARAMETER,
                     "The parameters are not percent-encoded UTF-8, or there are too many, or they are too long.");
