@@ -100,10 +100,11 @@ class ErrorPages implements HandlerExceptionResolver, HandlerInterceptor, WebMvc
 
     /** Names the parameter that could not be bound. Spring's own messages would quote its value. */
     private static @Nullable String describeInvalidParameter(Exception e) {
+        FieldError field = e instanceof BindException invalid ? invalid.getFieldError() : null;
         return switch (e) {
             case MissingServletRequestParameterException missing -> missing.getParameterName() + " is required.";
-            case BindException invalid
-            when invalid.getFieldError() instanceof FieldError field && field.contains(TypeMismatchException.class) ->
+            case BindException _
+            when field != null && field.contains(TypeMismatchException.class) ->
                 describeInvalidParameter(field.unwrap(TypeMismatchException.class));
             case TypeMismatchException mismatch -> {
                 Class<?> type = mismatch.getRequiredType();

@@ -9,6 +9,7 @@ import dev.eventreceipts.core.revision.InstanceTable;
 import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -167,10 +168,7 @@ class RenamedProviderCheck implements SmartInitializingSingleton {
     private List<UUID> findLatestEvent(Traffic.Row kind) {
         return jdbc.sql("""
                         select event from event_receipts_receipt where kind = ?
-                        order by kind desc, recorded_at desc, id desc fetch first 1 row only""")
-                .param(kind.id())
-                .query((row, _) -> row.getObject(1, UUID.class))
-                .list();
+                        order by kind desc, recorded_at desc, id desc fetch first 1 row only""").param(kind.id()).query(SqlValues.ID).list();
     }
 
     private static Map<String, String> readAttributes(ResultSet row) throws SQLException {

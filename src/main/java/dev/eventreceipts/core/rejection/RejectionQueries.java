@@ -2,6 +2,7 @@ package dev.eventreceipts.core.rejection;
 
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.query.CappedCount;
 import dev.eventreceipts.support.query.Slice;
 import jakarta.persistence.EntityManager;
@@ -101,10 +102,7 @@ public class RejectionQueries {
     public Optional<UUID> findFirstOpen(RejectionCause cause) {
         return jdbc.sql("""
                         select id from event_receipts_rejection where resolution = 'open' and cause = ?
-                        order by resolution, cause, first_seen_at limit 1""")
-                .param(cause.hash())
-                .query((row, _) -> row.getObject(1, UUID.class))
-                .optional();
+                        order by resolution, cause, first_seen_at limit 1""").param(cause.hash()).query(SqlValues.ID).optional();
     }
 
     /** Whether a rejection with this cause has been open since before this time. */
@@ -155,7 +153,7 @@ public class RejectionQueries {
     }
 
     private List<UUID> findIds(String select) {
-        return jdbc.sql(select).query((row, _) -> row.getObject(1, UUID.class)).list();
+        return jdbc.sql(select).query(SqlValues.ID).list();
     }
 
     public List<String> findOpenTypes(Limit limit) {

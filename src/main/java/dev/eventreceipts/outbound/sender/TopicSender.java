@@ -43,7 +43,7 @@ final class TopicSender implements Sender {
 
     private final TargetSettings target;
     private final ContractRegistry contracts;
-    private final ProducerFactory<byte[], byte[]> producers;
+    private final ProducerFactory<byte @Nullable [], byte @Nullable []> producers;
 
     /** Gets the records instead of the topic; null unless a test must not reach the brokers. */
     private final @Nullable HeldBackMessages heldBack;
@@ -154,7 +154,8 @@ final class TopicSender implements Sender {
         return record;
     }
 
-    private static HeldBackMessages.Entry toEntry(OutboxMessage message, ProducerRecord<byte[], byte[]> record) {
+    private static HeldBackMessages.Entry toEntry(
+            OutboxMessage message, ProducerRecord<byte @Nullable [], byte @Nullable []> record) {
         List<Header> headers = Stream.of(record.headers().toArray())
                 .map(header -> new Header(header.key(), new String(header.value(), StandardCharsets.UTF_8)))
                 .toList();
