@@ -21,8 +21,9 @@ abstract class HandlerExecution {
     /**
      * @param classLoader the application's, which becomes the context class loader of the handler's thread
      * @param allowsInterrupts whether the database survives the interrupt of a thread that uses it; H2 does not
+     * @param isVirtual whether the handler gets a virtual thread. Its timeout is always enforced by a platform thread
      */
-    record ThreadSettings(@Nullable ClassLoader classLoader, boolean allowsInterrupts) {}
+    record ThreadSettings(@Nullable ClassLoader classLoader, boolean allowsInterrupts, boolean isVirtual) {}
 
     HandlerExecution(ThreadSettings settings) {
         this.settings = settings;
@@ -49,9 +50,11 @@ abstract class HandlerExecution {
     synchronized Future<?> startThread(Runnable work) {
         FutureTask<Boolean> call = new FutureTask<>(work, true);
         String name = Thread.currentThread().getName() + "-handler";
-        thread = new Thread(null, call, name, /* default stack size */ 0, /* inherits no thread-locals */ false);
+        // It is a daemon, because a handler that hangs must not keep the JVM alive.
+        Thread.Builder builder =
+                settings.isVirtual() ? Thread.ofVirtual() : Thread.ofPlatform().daemon();
+        thread = builder.name(name).inheritInheritableThreadLocals(false).unstarted(call);
         thread.setContextClassLoader(settings.classLoader());
-        thread.setDaemon(true); // A handler that hangs must not keep the JVM alive.
         thread.start();
         return call;
     }

@@ -17,6 +17,7 @@ import org.springframework.beans.factory.annotation.BeanFactoryAnnotationUtils;
 import org.springframework.boot.jdbc.DataSourceUnwrapper;
 import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadata;
 import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
+import org.springframework.boot.thread.Threading;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
@@ -66,7 +67,10 @@ final class HandlerTransactionFactory {
                 });
         this.poolSize = findPoolSize();
         this.share = new PoolShare(poolSize, hasSeveralConsumers);
-        this.threads = new HandlerExecution.ThreadSettings(application.getClassLoader(), allowsInterrupts);
+        this.threads = new HandlerExecution.ThreadSettings(
+                application.getClassLoader(),
+                allowsInterrupts,
+                Threading.VIRTUAL.isActive(application.getEnvironment()));
     }
 
     /**

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.outbound.outbox.PauseService;
 import dev.eventreceipts.outbound.worker.WorkerManager;
 import dev.eventreceipts.support.host.Host;
 import java.security.GeneralSecurityException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
@@ -51,6 +53,7 @@ class SlowListenerIntegrationTests {
         RETURNS,
         WAITS,
         IGNORES_INTERRUPTS,
+        SPINS,
         WAITS_IN_NEW_TRANSACTION,
         WAITS_AFTER_COMMIT,
         WAITS_IN_FIRST_CALLBACK,
@@ -66,6 +69,7 @@ class SlowListenerIntegrationTests {
         private final AtomicInteger interrupted = new AtomicInteger();
         private final JdbcTemplate jdbc;
         private final TransactionTemplate requiresNew;
+        private volatile boolean wasVirtual;
 
         Listeners(JdbcTemplate jdbc, PlatformTransactionManager transactions) {
             this.jdbc = jdbc;
@@ -84,10 +88,16 @@ class SlowListenerIntegrationTests {
         void slow(Call call) throws ExecutionException {
             jdbc.update("insert into handled values (?)", call.id());
             started.incrementAndGet();
+            wasVirtual = Thread.currentThread().isVirtual();
             switch (call.behavior()) {
                 case RETURNS -> {}
                 case WAITS -> waitUntilInterrupted();
                 case IGNORES_INTERRUPTS -> gate.join();
+                case SPINS -> {
+                    while (!gate.isDone()) {
+                        Thread.onSpinWait();
+                    }
+                }
                 case WAITS_IN_NEW_TRANSACTION -> requiresNew.executeWithoutResult(status -> gate.join());
                 case WAITS_AFTER_COMMIT ->
                     TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
@@ -233,6 +243,39 @@ class SlowListenerIntegrationTests {
         String quick = send("quick", Behavior.RETURNS);
 
         patiently().untilAsserted(() -> assertThat(handled()).containsExactly(quick));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void callHasAVirtualThreadOnlyIfTheApplicationAsksForIt(boolean isEnabled) throws GeneralSecurityException {
+        start("spring.threads.virtual.enabled=" + isEnabled);
+
+        String id = send("slow", Behavior.RETURNS);
+
+        patiently().untilAsserted(() -> assertThat(handled()).containsExactly(id));
+        assertThat(listeners.wasVirtual).isEqualTo(isEnabled);
+    }
+
+    /**
+     * On two cores, no other virtual thread runs meanwhile, so the test sends no request after the loops have begun.
+     */
+    @Test
+    void twoEndlessLoopsOnVirtualThreadsStillOpenAnIncident(CapturedOutput log) throws GeneralSecurityException {
+        start("spring.threads.virtual.enabled=true", SHORT_TIMEOUT);
+        PauseService pauses = deployment.bean(PauseService.class);
+        pauses.pause("slow", "ada", null);
+        send("slow", Behavior.SPINS);
+        send("slow", Behavior.SPINS);
+        pauses.resume("slow", "ada", null);
+        deployment.database().update("delete from event_receipts_pause"); // A recent pause would excuse the failures.
+
+        patiently().until(() -> listeners.started.get() == 2);
+
+        String open = "select kind from event_receipts_incident where closed_at is null and kind <> 'consumer-paused'";
+        patiently()
+                .untilAsserted(() -> assertThat(deployment.database().queryForList(open, String.class))
+                        .isNotEmpty());
+        assertThat(log).contains("has timed out");
     }
 
     @Test
