@@ -34,11 +34,11 @@ final class AttemptTimeline {
                     Failures.toOneLine(newest.answer().lines().findFirst().orElse(""));
             String note = firstLine.isEmpty() ? null : firstLine;
             if (newest.delivered()) {
-                steps.add(0, new Step(at, "delivered", "Delivered", "to " + text, note));
+                steps.addFirst(new Step(at, "delivered", "Delivered", "to " + text, note));
             } else {
                 String style = isRepaired || newest.wasPostponed() ? "sent" : "rejected";
                 String verb = newest.wasPostponed() ? "postponed in " : "failed in ";
-                steps.add(0, new Step(at, style, describeCount(run, newestFirst), verb + text, note));
+                steps.addFirst(new Step(at, style, describeCount(run, newestFirst), verb + text, note));
             }
         }
         return steps;

@@ -58,7 +58,7 @@ final class SentEventsCleaner implements TestExecutionListener {
             if (deadline.hasPassed()) {
                 return false;
             }
-            Thread.sleep(Exchange.CHECK_INTERVAL.toMillis());
+            Thread.sleep(Exchange.CHECK_INTERVAL);
         }
         outbox.closeCircuitBreakers(receipts);
         return true;

@@ -122,12 +122,10 @@ public final class CloudEventWriter {
         }
 
         event.extensions().forEach((name, value) -> {
-            if (value instanceof Integer number) {
-                builder.withExtension(name, number);
-            } else if (value instanceof Boolean flag) {
-                builder.withExtension(name, flag);
-            } else {
-                builder.withExtension(name, encode.apply(value.toString()));
+            switch (value) {
+                case Integer number -> builder.withExtension(name, number);
+                case Boolean flag -> builder.withExtension(name, flag);
+                default -> builder.withExtension(name, encode.apply(value.toString()));
             }
         });
         return event.data() == null ? builder : builder.withData(event.data());

@@ -104,28 +104,24 @@ final class ResultResolver {
             } else if (receipt != null && countsAsDuplicate(candidate, receipt, verdict)) {
                 entries.add(duplicate(candidate, receipt));
             } else {
-                rejections.add(
-                        switch (verdict) {
-                            case Verdict.Rejected rejected ->
-                                new RejectionDetails(
-                                        DeliveryState.CONTRACT_UPDATE_REQUIRED,
-                                        verdict.consumer(),
-                                        rejected.violations());
-                            case Verdict.Accepted _ ->
-                                new RejectionDetails(
-                                        DeliveryState.REJECTED,
-                                        verdict.consumer(),
-                                        List.of(explainConflict(candidate)));
-                        });
+                rejections.add(explainRejection(candidate, verdict));
             }
         }
         rejections.sort(Comparator.comparing(RejectionDetails::state));
         return new RecordingResult(candidate.event().summary(), entries, rejections);
     }
 
-    private Violation explainConflict(Candidate.Valid candidate) {
-        boolean hasEffect = known.withContentOf(candidate).stream().anyMatch(receipt -> !receipt.isFiltered());
-        return hasEffect ? CONFLICT_WITH_EFFECT : CONFLICT;
+    private RejectionDetails explainRejection(Candidate.Valid candidate, Verdict verdict) {
+        String consumer = verdict.consumer();
+        return switch (verdict) {
+            case Verdict.Rejected rejected ->
+                new RejectionDetails(DeliveryState.CONTRACT_UPDATE_REQUIRED, consumer, rejected.violations());
+            case Verdict.Accepted _ -> {
+                boolean hasEffect = known.withContentOf(candidate).stream().anyMatch(receipt -> !receipt.isFiltered());
+                Violation conflict = hasEffect ? CONFLICT_WITH_EFFECT : CONFLICT;
+                yield new RejectionDetails(DeliveryState.REJECTED, consumer, List.of(conflict));
+            }
+        };
     }
 
     private boolean countsAsDuplicate(Candidate.Valid candidate, KnownReceipt receipt, Verdict verdict) {

@@ -16,12 +16,12 @@ public record History(String consumer, List<Revision> revisions) {
     }
 
     Optional<Revision> last() {
-        return revisions.stream().reduce((_, later) -> later);
+        return revisions.reversed().stream().findFirst();
     }
 
     /** The active revision or, if the consumer has ended, the one that was active last. */
     Optional<Revision> findLastContract() {
-        return revisions.stream().filter(revision -> !revision.isEnd()).reduce((_, later) -> later);
+        return revisions.reversed().stream().filter(last -> !last.isEnd()).findFirst();
     }
 
     /** The file, method or setting that has declared the consumer last. */

@@ -70,7 +70,7 @@ interface DatabaseWait {
 
         private static void pause() {
             try {
-                Thread.sleep(PAUSE.toMillis());
+                Thread.sleep(PAUSE);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new DatabaseUnavailableException(false, e);

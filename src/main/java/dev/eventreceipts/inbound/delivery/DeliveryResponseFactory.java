@@ -83,13 +83,10 @@ public final class DeliveryResponseFactory {
         return switch (result.state()) {
             case EFFECT_RECORDED -> 201;
             case DUPLICATE_OR_REPLAY_SUPPRESSED -> 200;
-            case REJECTED, CONTRACT_UPDATE_REQUIRED ->
-                problemTypeOf(result.rejections()
-                                .getFirst()
-                                .violations()
-                                .getFirst()
-                                .reason())
-                        .status();
+            case REJECTED, CONTRACT_UPDATE_REQUIRED -> {
+                RejectionDetails first = result.rejections().getFirst();
+                yield problemTypeOf(first.violations().getFirst().reason()).status();
+            }
         };
     }
 

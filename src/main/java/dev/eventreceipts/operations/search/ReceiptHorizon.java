@@ -64,7 +64,7 @@ class ReceiptHorizon {
     /** Returns false if the thread is interrupted. */
     private static boolean pause() {
         try {
-            Thread.sleep(CHECK_INTERVAL.toMillis());
+            Thread.sleep(CHECK_INTERVAL);
             return true;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

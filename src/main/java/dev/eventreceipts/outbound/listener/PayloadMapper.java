@@ -209,12 +209,11 @@ final class PayloadMapper {
          * rule for null in all levels of a nested collection.
          */
         private static boolean hasNullableItems(AnnotatedType type) {
-            Stream<AnnotatedType> items = Stream.empty();
-            if (type instanceof AnnotatedParameterizedType parameterized) {
-                items = Stream.of(parameterized.getAnnotatedActualTypeArguments());
-            } else if (type instanceof AnnotatedArrayType array) {
-                items = Stream.of(array.getAnnotatedGenericComponentType());
-            }
+            Stream<AnnotatedType> items = switch (type) {
+                case AnnotatedParameterizedType generic -> Stream.of(generic.getAnnotatedActualTypeArguments());
+                case AnnotatedArrayType array -> Stream.of(array.getAnnotatedGenericComponentType());
+                default -> Stream.empty();
+            };
             return items.anyMatch(item -> item.isAnnotationPresent(Nullable.class) || hasNullableItems(item));
         }
 

@@ -67,10 +67,8 @@ final class HandlerTransactionFactory {
                 });
         this.poolSize = findPoolSize();
         this.share = new PoolShare(poolSize, hasSeveralConsumers);
-        this.threads = new HandlerExecution.ThreadSettings(
-                application.getClassLoader(),
-                allowsInterrupts,
-                Threading.VIRTUAL.isActive(application.getEnvironment()));
+        boolean isVirtual = Threading.VIRTUAL.isActive(application.getEnvironment());
+        this.threads = new HandlerExecution.ThreadSettings(application.getClassLoader(), allowsInterrupts, isVirtual);
     }
 
     /**

@@ -287,7 +287,7 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
         String insert =
                 insertSql(rows, ", (select from event_receipts_turn) as one_row") + " returning " + rows.keyColumn();
         List<@Nullable Object> parameters = new ArrayList<>(rows.insertParameters());
-        parameters.add(0, heldAt == null ? null : SqlValues.timestamp(heldAt));
+        parameters.addFirst(heldAt == null ? null : SqlValues.timestamp(heldAt));
         String sql = "select " + PostgresHorizon.holdSql("?") + "; " + insert;
         return jdbc.execute(sql, (PreparedStatement statement) -> {
             new ArgumentPreparedStatementSetter(parameters.toArray()).setValues(statement);
