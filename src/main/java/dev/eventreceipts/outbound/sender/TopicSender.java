@@ -43,7 +43,7 @@ final class TopicSender implements Sender {
 
     private final TargetSettings target;
     private final ContractRegistry contracts;
-    private final ProducerFactory<byte @Nullable [], byte @Nullable []> producers;
+    private final ProducerFactory<byte[], byte[]> producers;
 
     /** Gets the records instead of the topic; null unless a test must not reach the brokers. */
     private final @Nullable HeldBackMessages heldBack;
@@ -140,13 +140,12 @@ final class TopicSender implements Sender {
         return key.equals(received) ? event.recordKey() : utf8(key);
     }
 
-    static ProducerRecord<byte @Nullable [], byte @Nullable []> toRecord(
-            String topic, byte @Nullable [] key, ValidEvent event) {
+    static ProducerRecord<byte[], byte[]> toRecord(String topic, byte @Nullable [] key, ValidEvent event) {
         Delivery message = CloudEventWriter.needsStructuredMode(event.datacontenttype())
                 ? CloudEventWriter.toDelivery(event, null)
                 : CloudEventWriter.toUnencodedDelivery(event);
         boolean hasValue = event.data() != null || message.body().length > 0;
-        var record = new ProducerRecord<>(topic, key, hasValue ? message.body() : null);
+        var record = new ProducerRecord<byte[], byte[]>(topic, key, hasValue ? message.body() : null);
         // The Kafka binding differs from the SDK's HTTP messages only in the names of the headers.
         for (Header header : message.headers()) {
             record.headers().add(header.name().toLowerCase(Locale.ROOT).replace("ce-", "ce_"), utf8(header.value()));
@@ -154,8 +153,7 @@ final class TopicSender implements Sender {
         return record;
     }
 
-    private static HeldBackMessages.Entry toEntry(
-            OutboxMessage message, ProducerRecord<byte @Nullable [], byte @Nullable []> record) {
+    private static HeldBackMessages.Entry toEntry(OutboxMessage message, ProducerRecord<byte[], byte[]> record) {
         List<Header> headers = Stream.of(record.headers().toArray())
                 .map(header -> new Header(header.key(), new String(header.value(), StandardCharsets.UTF_8)))
                 .toList();
