@@ -15,6 +15,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import net.jpountz.util.Native;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -52,7 +53,15 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
     }
 
     EventReceiptsApplication(SettingsBinder settings, Environment environment) {
-        new ProgramChecks(settings, environment).run();
+        ProgramChecks checks = new ProgramChecks(settings, environment);
+        checks.run();
+        try {
+            if (checks.usesKafka()) {
+                Native.load(); // In a nested jar, LZ4 would use sun.misc.Unsafe instead, and the JVM would warn.
+            }
+        } catch (LinkageError | UnsupportedOperationException _) {
+            // LZ4 also works without its native code.
+        }
     }
 
     /** Without credentials configured, the receiver and the actuator listen on this machine only. */

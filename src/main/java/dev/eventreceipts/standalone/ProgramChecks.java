@@ -91,11 +91,14 @@ final class ProgramChecks {
      * wait for a broker on localhost.
      */
     private void requireBrokersForTopics() {
-        boolean usesKafka = !settings.get(ProducerProperties.class).topics().isEmpty()
-                || settings.get(TargetProperties.class).hasTopic();
         var brokers = Binder.get(environment).bind("spring.kafka.bootstrap-servers", String[].class);
-        if (usesKafka && !brokers.isBound()) {
+        if (usesKafka() && !brokers.isBound()) {
             throw ProducerProperties.Topic.missingKafka();
         }
+    }
+
+    boolean usesKafka() {
+        return !settings.get(ProducerProperties.class).topics().isEmpty()
+                || settings.get(TargetProperties.class).hasTopic();
     }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.eventreceipts.faults.Proxy.Network;
 import dev.eventreceipts.fixtures.KafkaBrokers;
 import dev.eventreceipts.fixtures.PackagedReceiver;
+import dev.eventreceipts.fixtures.Project;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -129,6 +130,42 @@ class TopicFaultTests {
                                 || !receiver.process().isAlive());
 
                 assertThat(count(database.jdbc(), "receipt")).as(receiver::log).isEqualTo(4_000);
+            }
+        } finally {
+            broker.destroy();
+        }
+    }
+
+    /** The jar is not extracted, because that changes how the compression libraries find their native code. */
+    @Test
+    @Tag("short")
+    void compressedRecordsAreReadWithoutAWarningOfTheJvm() {
+        EmbeddedKafkaKraftBroker broker = new EmbeddedKafkaKraftBroker(1, 1, "orders");
+        KafkaBrokers.start(broker);
+        try {
+            List<String> types = List.of("gzip", "snappy", "lz4", "zstd");
+            for (String type : types) {
+                Map<String, Object> settings = KafkaTestUtils.producerProps(broker);
+                settings.put("compression.type", type);
+                try (var producer =
+                        new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+                    producer.send(record(types.indexOf(type) + 1));
+                }
+            }
+            Map<String, String> environment = Map.of(
+                    "SPRING_KAFKA_BOOTSTRAPSERVERS",
+                    broker.getBrokersAsString(),
+                    "EVENTRECEIPTS_TOPICS_ORDERS_GROUP",
+                    "compressed");
+
+            try (PackagedReceiver receiver =
+                    PackagedReceiver.start(PackagedReceiver.jar(Project.file("target")), directory, environment)) {
+                await().atMost(Duration.ofMinutes(1))
+                        .untilAsserted(() -> assertThat(
+                                        receiver.client().get("/receipts").text())
+                                .contains("evt-1", "evt-2", "evt-3", "evt-4"));
+
+                assertThat(receiver.log()).doesNotContain("WARNING:");
             }
         } finally {
             broker.destroy();
