@@ -18,14 +18,16 @@ public enum EventOrder {
 
     /**
      * Events are processed in order of arrival. If an attempt fails, the key is blocked until that event is delivered
-     * or dismissed. Use this mode for producers that send events in order.
+     * or dismissed. An event that the consumer rejects blocks its key too, if that can be read, and keeps its place for
+     * a replay. Use this mode for producers that send events in order.
      */
     STRICT,
 
     /**
      * Like {@link #ONE_AT_A_TIME}, but an event is skipped as superseded if a newer event has already been delivered.
      * An event whose time has no fraction is never superseded within the same second. A time after the event's arrival
-     * counts as that arrival. Use this mode if every event carries the complete state of an object.
+     * counts as that arrival, and a webhook whose time cannot be read is rejected. Use this mode if every event carries
+     * the complete state of an object.
      */
     LATEST,
 

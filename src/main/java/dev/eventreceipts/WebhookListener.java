@@ -192,6 +192,15 @@ public @interface WebhookListener {
     String[] key() default {};
 
     /**
+     * Whether equal {@linkplain #key keys} of different sources are one key, as when two producers report on the same
+     * parcel. Only {@link EventOrder#STRICT} and {@link EventOrder#ONE_AT_A_TIME} allow that. Changing the scope
+     * changes the key, so new events do not wait for those that arrived before the change.
+     *
+     * @return {@code all} for one key across all sources; {@code source} for separate keys
+     */
+    String keyScope() default "source";
+
+    /**
      * The order in which events with the same {@link #key} are handled.
      *
      * @return the ordering mode; any mode but the default requires a key

@@ -212,6 +212,7 @@ record EventPageModel(
      * @param canSend whether the event still has its data, and the consumer has a target
      * @param skipsCopies whether the consumer's active contract has the order {@code once}
      * @param deliveredInstead the message of which this one is a skipped copy; null if none is found
+     * @param heldBy the rejection for which it waits; null if there is none
      */
     record ShownMessage(
             OutboxMessage message,
@@ -219,7 +220,8 @@ record EventPageModel(
             boolean canSend,
             boolean isPaused,
             boolean skipsCopies,
-            @Nullable OutboxMessage deliveredInstead) {
+            @Nullable OutboxMessage deliveredInstead,
+            @Nullable UUID heldBy) {
 
         /** Explains why the message has not been sent, unless it waits for the time of its next attempt. */
         public @Nullable String describeState() {

@@ -199,9 +199,10 @@ class EventTimeline {
         String style = styleOf(rejection);
         Step rejected = new Step(findTimeOf(rejection), style, who, text, detail, "/console" + pathOf(rejection));
         Instant triedAt = rejection.lastTriedAt();
+        String tried = rejection.isOvertaken() ? "left it out of the automatic replay" : "rejected it again";
         return triedAt == null
                 ? List.of(rejected)
-                : List.of(rejected, new Step(triedAt, style, who, "rejected it again", rejection.lastTryReason()));
+                : List.of(rejected, new Step(triedAt, style, who, tried, rejection.lastTryReason()));
     }
 
     /**

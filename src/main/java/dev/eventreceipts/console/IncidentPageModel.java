@@ -1,5 +1,6 @@
 package dev.eventreceipts.console;
 
+import dev.eventreceipts.core.rejection.RejectionQueries.EffectOnOrder;
 import dev.eventreceipts.operations.incident.Incident;
 import dev.eventreceipts.operations.incident.RejectionGroupService.Group;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param progress the latest replay of the rejections; null if there is none
  * @param missedPeriod the period that a consumer has missed; null for other kinds of incidents
  * @param backlog null unless the incident is open, and about a consumer's messages
+ * @param order what the rejections of {@code diagnosis} mean for a strict order; null if there is no such incident
  */
 record IncidentPageModel(
         @Nullable Incident incident,
@@ -31,7 +33,8 @@ record IncidentPageModel(
         @Nullable Diagnosis diagnosis,
         @Nullable ReplayProgress progress,
         @Nullable EventFilter missedPeriod,
-        @Nullable BacklogView backlog) {
+        @Nullable BacklogView backlog,
+        @Nullable EffectOnOrder order) {
 
     static IncidentPageModel withoutIncident(
             String path, Instant shownAt, Diagnosis diagnosis, @Nullable ReplayProgress progress) {
@@ -46,7 +49,8 @@ record IncidentPageModel(
                 diagnosis,
                 progress,
                 /* missedPeriod= */ null,
-                /* backlog= */ null);
+                /* backlog= */ null,
+                /* order= */ null);
     }
 
     public String title() {

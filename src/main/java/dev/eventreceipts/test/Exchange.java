@@ -3,8 +3,10 @@ package dev.eventreceipts.test;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.message.TestKitOperations;
+import dev.eventreceipts.operations.replay.RejectionResolver;
 import dev.eventreceipts.operations.search.EventHistoryService;
 import dev.eventreceipts.outbound.outbox.MessageRepository;
 import dev.eventreceipts.outbound.outbox.MessageState;
@@ -160,6 +162,14 @@ final class Exchange {
         if (isPaused(consumer)) {
             return Optional.of("The consumer is paused. Resume it first.");
         }
+        if (outbox.findHolder(id).isPresent()) {
+            receiver.getBean(RejectionResolver.class).run(); // This event or an earlier one may have corrected it.
+            return outbox.findHolder(id)
+                    .flatMap(receiver.getBean(RejectionRepository.class)::findById)
+                    .map(holder ->
+                            "In the order STRICT, it waits until the rejected event %s (%s, %s) is replayed or dismissed."
+                                    .formatted(holder.event().id(), holder.reason(), holder.href()));
+        }
         return outbox.findBlocker(id)
                 .map(blocker ->
                         "In the order STRICT or ONCE, it waits until %s is delivered or dismissed. That event is %s."
@@ -252,6 +262,7 @@ final class Exchange {
         if (rejections.stream().noneMatch(each -> each.consumer() != null && linked.endsWith("/" + each.id()))) {
             return List.of(); // This delivery reached no consumer. The rejections are from earlier deliveries.
         }
+        rejections.forEach(each -> SentEventsCleaner.register(receiver, each.id()));
         Set<String> seenConsumers = new HashSet<>(item.path("receipts").findValuesAsString("consumer"));
         return rejections.stream()
                 .sorted(Comparator.comparing(Rejection::lastSeenAt).reversed())

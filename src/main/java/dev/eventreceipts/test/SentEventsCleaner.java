@@ -1,6 +1,8 @@
 package dev.eventreceipts.test;
 
+import dev.eventreceipts.core.rejection.PlaceTable;
 import dev.eventreceipts.operations.message.TestKitOperations;
+import dev.eventreceipts.operations.replay.DismissalService;
 import dev.eventreceipts.support.host.Deadline;
 import java.time.Duration;
 import java.util.List;
@@ -13,22 +15,25 @@ import org.springframework.test.context.TestExecutionListener;
 import org.springframework.util.Assert;
 
 /**
- * After each test, dismisses the unfinished events that the test has sent, and closes their circuit breakers. Spring
- * finds this class in {@code spring.factories}. It declares no order, so it runs before Spring resets mocks or closes a
- * dirty context.
+ * After each test, dismisses the unfinished events that the test has sent and its rejections that hold a key, and
+ * closes their circuit breakers. Spring finds this class in {@code spring.factories}. It declares no order, so it runs
+ * before Spring resets mocks or closes a dirty context.
  */
 final class SentEventsCleaner implements TestExecutionListener {
 
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
-    /** The ids of the current test's receipts. They belong to its threads, because tests may run in parallel. */
+    /**
+     * The ids of the current test's receipts and rejections. They belong to its threads, because tests may run in
+     * parallel.
+     */
     private static final ThreadLocal<Map<TestedReceiver, Set<UUID>>> SENT = new InheritableThreadLocal<>();
 
     /** Does nothing outside a test, for example in a {@code @BeforeAll} method. */
-    static void register(TestedReceiver receiver, UUID receipt) {
+    static void register(TestedReceiver receiver, UUID id) {
         Map<TestedReceiver, Set<UUID>> sent = SENT.get();
         if (sent != null) {
-            sent.computeIfAbsent(receiver, _ -> ConcurrentHashMap.newKeySet()).add(receipt);
+            sent.computeIfAbsent(receiver, _ -> ConcurrentHashMap.newKeySet()).add(id);
         }
     }
 
@@ -61,6 +66,18 @@ final class SentEventsCleaner implements TestExecutionListener {
             Thread.sleep(Exchange.CHECK_INTERVAL);
         }
         outbox.closeCircuitBreakers(receipts);
+        dismissHolding(receiver, receipts); // This comes last, or the events that wait for them would run.
         return true;
+    }
+
+    private static void dismissHolding(TestedReceiver receiver, List<UUID> ids) {
+        List<UUID> holding = receiver.getBean(PlaceTable.class).findOpen(ids).stream()
+                .filter(place -> place.key() != null)
+                .map(PlaceTable.Place::rejection)
+                .toList();
+        if (!holding.isEmpty()) {
+            receiver.getBean(DismissalService.class)
+                    .dismiss(holding.getFirst(), holding, "test-kit", "The test has ended.");
+        }
     }
 }

@@ -72,6 +72,9 @@ final class Model {
     /** The events that deliveries, not replays, have given to the {@link Target}, in the order of their arrival. */
     final List<Debt> arrivals = new ArrayList<>();
 
+    /** These may run in the place of an earlier arrival, so they are no {@link #arrivals}. */
+    private final Set<Debt> onceRejected = new HashSet<>();
+
     private final Set<Event> sent = new HashSet<>();
     private final Map<Debt, Event> receipts = new HashMap<>();
     private final Set<Debt> filtered = new HashSet<>();
@@ -127,11 +130,12 @@ final class Model {
             return 200;
         }
         if (!accepts(consumer, event)) {
+            onceRejected.add(debt);
             return 422;
         }
         if (recorded == null) {
             record(debt, event);
-            if (contracts.get(consumer).isOrdered && !filtered.contains(debt)) {
+            if (contracts.get(consumer).isOrdered && !filtered.contains(debt) && !onceRejected.contains(debt)) {
                 arrivals.add(debt);
             }
             return 201;
@@ -338,6 +342,7 @@ final class Model {
         }
         assertThat(rejected).as("open rejections").containsAll(mustBeStored);
         mustBeStored.clear();
+        onceRejected.addAll(rejected);
         Set<Debt> covered = new HashSet<>(actual.keySet());
         covered.addAll(rejected);
         Set<String> knownIds = covered.stream().map(Debt::id).collect(Collectors.toSet());

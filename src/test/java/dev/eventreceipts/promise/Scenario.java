@@ -133,6 +133,7 @@ final class Scenario implements AutoCloseable {
      * can miss a message that changes its state just then.
      */
     void finishMessages() {
+        dismissRejectionsThatHoldKeys();
         history.add("the target answers");
         String unfinished =
                 "select * from event_receipts_outbox where state not in ('confirmed', 'superseded', 'dismissed')";
@@ -439,15 +440,26 @@ final class Scenario implements AutoCloseable {
     }
 
     private void dismiss() {
-        pickOpenRejection().ifPresent(rejection -> {
-            history.add("dismiss " + rejection);
+        pickOpenRejection().ifPresent(this::dismiss);
+    }
 
-            receiver.postJson(rejection.href() + "/dismiss", "{\"reason\":\"not needed\"}");
+    private void dismiss(Rejection rejection) {
+        history.add("dismiss " + rejection);
 
-            assertThat(receiver.get("/audit?target=" + rejection.href()).at("/items/0/outcome"))
-                    .isEqualTo("dismissed");
-            model.dismiss(rejection);
-        });
+        receiver.postJson(rejection.href() + "/dismiss", "{\"reason\":\"not needed\"}");
+
+        assertThat(receiver.get("/audit?target=" + rejection.href()).at("/items/0/outcome"))
+                .isEqualTo("dismissed");
+        model.dismiss(rejection);
+    }
+
+    /** In strict order, no message can end while an earlier event of its key is rejected. */
+    private void dismissRejectionsThatHoldKeys() {
+        List<String> holding = running.bean(JdbcTemplate.class)
+                .queryForList("select id from event_receipts_rejection where holds is not null", String.class);
+        openRejections().stream()
+                .filter(rejection -> holding.stream().anyMatch(rejection.href()::endsWith))
+                .forEach(this::dismiss);
     }
 
     private void resolve() {

@@ -61,6 +61,8 @@ class RetryTestingIntegrationTests {
 
     record Ticket(String id) {}
 
+    record Step(String id, String status) {}
+
     @DynamicPropertySource
     static void addSettings(DynamicPropertyRegistry settings) {
         String url = PostgresServer.newDatabase();
@@ -79,6 +81,15 @@ class RetryTestingIntegrationTests {
         void addComment(Ticket ticket) {
             requireTicket(ticket);
         }
+
+        @WebhookListener(
+                id = "track",
+                from = "stripe",
+                type = "step",
+                versions = "*",
+                key = "id",
+                order = EventOrder.STRICT)
+        void track(Step step) {}
 
         @WebhookListener(id = "index", from = "stripe", type = "shared", versions = "*", key = "id")
         void index(Ticket ticket) {
@@ -234,6 +245,27 @@ class RetryTestingIntegrationTests {
     }
 
     @Test
+    void eventNamesTheRejectionThatItWaitsFor() {
+        String rejected = "evt_" + UUID.randomUUID();
+        sendStep(rejected, "null");
+
+        assertThatThrownBy(() -> assertThat(sendStep("evt_" + UUID.randomUUID(), "\"sent\""))
+                        .isDeliveredTo("track"))
+                .hasMessageContaining("it waits until the rejected event " + rejected);
+    }
+
+    @Test
+    void rejectionOfAnEarlierTestHoldsUpNothing() {
+        runAsAnotherTest(() -> {
+            sendStep("evt_" + UUID.randomUUID(), "null");
+            sendStep("evt_" + UUID.randomUUID(), "\"sent\"");
+        });
+
+        assertThat(sendStep("evt_" + UUID.randomUUID(), "\"sent\"")).isDeliveredTo("track");
+        assertThat(states()).containsExactly("confirmed", "dismissed");
+    }
+
+    @Test
     void eventOfAnotherTestIsNotDismissed() {
         DeliveryResult own = send("call");
 
@@ -286,6 +318,11 @@ class RetryTestingIntegrationTests {
 
     private JdbcTemplate jdbc() {
         return receiver.context().getBean(JdbcTemplate.class);
+    }
+
+    private DeliveryResult sendStep(String id, String status) {
+        return webhooks.send("stripe", """
+                {"id": "%s", "type": "step", "data": {"object": {"id": "%s", "status": %s}}}""".formatted(id, ticket, status));
     }
 
     private DeliveryResult send(String type) {

@@ -77,7 +77,12 @@ final class EventValidator {
         String type = read("type", AttributeSyntax::isNonEmptyText, TEXT);
         String subject = read("subject", AttributeSyntax::isNonEmptyText, TEXT);
         read("specversion", AttributeSyntax::isNonEmptyText, TEXT);
-        String time = read("time", AttributeSyntax::isTimestamp, "must be an RFC 3339 time with seconds and an offset");
+        // No provider would correct a time, so only a consumer that depends on it rejects the webhook.
+        boolean hasUnreadableTime =
+                isWebhook && raw.attributes().get("time") instanceof String text && !AttributeSyntax.isTimestamp(text);
+        String time = hasUnreadableTime
+                ? null
+                : read("time", AttributeSyntax::isTimestamp, "must be an RFC 3339 time with seconds and an offset");
         String dataschema = read("dataschema", AttributeSyntax::isAbsoluteUri, "must be a URI with a scheme");
         String datacontenttype = readMediaType();
         byte[] recordKey = delivery.recordKey();
@@ -111,7 +116,8 @@ final class EventValidator {
                 schemaVersion != null ? schemaVersion : versionInExtension,
                 versionInExtension != null,
                 recordKey,
-                null);
+                null,
+                hasUnreadableTime);
         return ReadResult.Valid.ofSingleEvent(
                 new ReadResult.Item(isWebhook ? event : event.withStrayVersion(rules.schemaVersion()), delivery));
     }

@@ -27,6 +27,7 @@ import tools.jackson.databind.node.LongNode;
  * @param recordKey the key of the Kafka record that has carried the event; empty if that record has no key, and null if
  *     the event did not come from Kafka
  * @param strayVersion null if the event has none, or is a webhook. It is not stored with a recorded event
+ * @param hasUnreadableTime whether a webhook has a value for its time that is not one. It is not stored either
  */
 public record ValidEvent(
         String id,
@@ -42,7 +43,8 @@ public record ValidEvent(
         @Nullable JsonNode schemaVersion,
         boolean isVersionFromExtension,
         byte @Nullable [] recordKey,
-        @Nullable StrayVersion strayVersion) {
+        @Nullable StrayVersion strayVersion,
+        boolean hasUnreadableTime) {
 
     /** The schema version of an event that names none, because few producers number their first version. */
     public static final JsonNode FIRST_VERSION = LongNode.valueOf(1);
@@ -155,7 +157,8 @@ public record ValidEvent(
                 schemaVersion,
                 isVersionFromExtension,
                 recordKey,
-                strayVersion);
+                strayVersion,
+                hasUnreadableTime);
     }
 
     public EventSummary summary() {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +130,19 @@ public record ConsumerContract(
         return Optional.empty();
     }
 
+    /** Whether this consumer sends its events to a target in strict order. */
+    public boolean isStrict() {
+        return order != null && order.mode() == EventOrder.STRICT && deliverTo != null;
+    }
+
+    /** The id of the ordering key of an event that this consumer rejects; empty if the key cannot be read. */
+    public Optional<UUID> findKeyIdOfRejected(ValidEvent event) {
+        return Optional.ofNullable(order)
+                .flatMap(ordering -> new ContractEvaluator(this, event)
+                        .findKeyInRejected(ordering)
+                        .map(value -> ordering.idOf(id, event, value)));
+    }
+
     /** Whether this consumer has the order {@code once}, and therefore skips the copies of a delivered event. */
     public boolean skipsCopies() {
         return order != null && order.mode() == EventOrder.ONCE;
@@ -149,6 +163,11 @@ public record ConsumerContract(
             return subscribesTo(type) && OwnEvents.PRODUCER.equals(producer);
         }
         return subscribesTo(type) && subscribesToProducer(producer);
+    }
+
+    /** Whether this consumer subscribes to anything that the producer can send. */
+    public boolean readsEventsOf(@Nullable String producer) {
+        return subscribesToProducer(producer) && !types().stream().allMatch(OwnEvents::isOwnType);
     }
 
     private boolean subscribesToProducer(@Nullable String producer) {

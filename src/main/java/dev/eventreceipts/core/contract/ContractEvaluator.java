@@ -6,8 +6,11 @@ import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.schema.JsonValues;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +19,7 @@ import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -159,6 +163,27 @@ final class ContractEvaluator {
     @Nullable
     Violation incompatibility() {
         return part.binding() == null ? null : part.binding().incompatibilityWith(event.json());
+    }
+
+    /**
+     * Reads the ordering key of an event that may be rejected. In a known version, adapters and defaults apply. In an
+     * unknown one, each field is read as it stands, where the contract expects it.
+     */
+    Optional<String> findKeyInRejected(Ordering order) {
+        AcceptedVersion accepted = match.accepted();
+        JsonNode data = accepted == null ? event.json() : accepted.read(event);
+        Map<String, JsonNode> values = new HashMap<>();
+        for (Field field : part.reads()) {
+            if (order.key().contains(field.name())) {
+                JsonNode value = data == null
+                        ? null
+                        : accepted == null
+                                ? data.at(field.placeIn(data))
+                                : newProjection(accepted, data).readValue(field, event);
+                values.put(field.name(), value == null ? MissingNode.getInstance() : value);
+            }
+        }
+        return order.findIn(event, values);
     }
 
     /** Whether the contract needs values from Avro data, but has no schema to decode this version. */

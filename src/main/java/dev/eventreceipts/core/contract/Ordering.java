@@ -2,7 +2,9 @@ package dev.eventreceipts.core.contract;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.EventOrder;
+import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
@@ -11,10 +13,12 @@ import dev.eventreceipts.core.schema.InvalidContractException;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +30,7 @@ import tools.jackson.databind.JsonNode;
  * @param key the parts of the key. Each is a field that the consumer reads; or else {@code subject}, or the name of an
  *     extension
  * @param by an integer field by which events are sorted instead of by their time; absent if there is none
+ * @param scope {@code all} if the key spans all sources; absent if each source has its own keys
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 @Schema(name = "EventOrdering")
@@ -34,7 +39,20 @@ public record Ordering(
         List<String> key,
 
         EventOrder mode,
-        @Nullable String by) {
+        @Nullable String by,
+        @Nullable Scope scope) {
+
+    /** Whether equal keys of different sources are one key. */
+    public enum Scope {
+        SOURCE,
+        ALL;
+
+        @JsonValue
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
 
     private static final Pattern ATTRIBUTE_NAME = Pattern.compile("[a-z0-9]+");
     private static final Set<Field.Type> NEVER_A_KEY = Set.of(Field.Type.BOOLEAN, Field.Type.OBJECT, Field.Type.ARRAY);
@@ -63,6 +81,11 @@ public record Ordering(
                 by == null || !isStrict(mode),
                 "/by",
                 "cannot be combined with %s, which keeps the order of arrival".formatted(mode));
+        scope = scope == Scope.SOURCE ? null : scope; // Earlier builds cannot read a stored contract with this member.
+        ContractChecks.require(
+                scope == null || mode == EventOrder.STRICT || mode == EventOrder.ONE_AT_A_TIME,
+                "/scope",
+                "cannot be all in the mode %s, which would skip the events of other sources".formatted(mode));
     }
 
     /** Whether a mode sends events in the order of their arrival, and lets an undelivered event block its key. */
@@ -73,6 +96,33 @@ public record Ordering(
     /** Whether the key is {@code partitionkey} alone, which in a Kafka record is the record's key. */
     public boolean usesPartitionKey() {
         return key.equals(List.of(ValidEvent.PARTITION_KEY));
+    }
+
+    /**
+     * Identifies the messages that are ordered together. The source is part of the id, unless the key spans all
+     * sources, or the consumer wants the order of a Kafka partition, in which one key can have several sources.
+     *
+     * @param value see {@link Key#value}
+     */
+    public UUID idOf(String consumer, ValidEvent event, String value) {
+        boolean followsPartition = event.recordKey() != null && mode == EventOrder.STRICT && usesPartitionKey();
+        String source = followsPartition || scope == Scope.ALL ? "" : event.source();
+        return Ids.orderingKeyId(consumer, source, value, measureOf(event));
+    }
+
+    /**
+     * Names what the messages of a key are sorted by: a field, the arrival or the event time. The name is part of the
+     * key's id, because versions with different meanings cannot be compared. For {@code ONCE}, it has the event's type
+     * and the names of the key's parts, so that the invoice 7 is no copy of the order 7 after the key was changed.
+     */
+    private String measureOf(ValidEvent event) {
+        if (mode == EventOrder.ONCE) {
+            return "once " + join(List.of(event.type(), join(key)));
+        }
+        if (by != null) {
+            return "by " + by;
+        }
+        return mode == EventOrder.STRICT ? "arrival" : "time";
     }
 
     /** Finds a part of the key that one document or method reads as a field, and the other does not. */
@@ -189,6 +239,24 @@ public record Ordering(
     }
 
     /**
+     * Reads the key of a rejected event; empty if a part is missing or unusable.
+     *
+     * @param fields the value of each field of the key, or a missing node
+     */
+    Optional<String> findIn(ValidEvent event, Map<String, JsonNode> fields) {
+        List<String> parts = new ArrayList<>();
+        for (String name : key) {
+            JsonNode field = fields.get(name);
+            String part = field == null ? event.attribute(name) : asText(field);
+            if (part == null || part.isEmpty()) {
+                return Optional.empty();
+            }
+            parts.add(part);
+        }
+        return Optional.of(join(parts));
+    }
+
+    /**
      * Whether the consumer orders by {@code partitionkey}, and the event came in a Kafka record without a key. Such a
      * record has no order in Kafka either. The mode {@code once} rejects it, because it could not recognize its copies.
      */
@@ -220,6 +288,20 @@ public record Ordering(
         return value.isNumber() && value.canConvertToLong()
                 ? Long.toString(value.longValue())
                 : value.stringValue(null);
+    }
+
+    /** Whether the event's time decides which events are skipped. */
+    boolean skipsByTime() {
+        return mode == EventOrder.LATEST && by == null;
+    }
+
+    static Violation unreadableTime(String consumer) {
+        String detail =
+                "%s skips outdated events by their time, but this webhook's time is neither RFC 3339 with an offset,"
+                        + " nor seconds or milliseconds since 1970. If it only lacks its offset, append that to webhook.time, as in"
+                        + " \"{/updatedAt}Z\" for UTC. For a known provider, first copy its whole definition from providers.yaml. Otherwise, order by an integer field (orderBy, or order.by in a file), or use the"
+                        + " mode one-at-a-time, which skips nothing.";
+        return new Violation(Reason.INVALID_DATA_FIELD, "time", detail.formatted(consumer));
     }
 
     private static Violation missingKey(String consumer, String name, Set<String> fields) {

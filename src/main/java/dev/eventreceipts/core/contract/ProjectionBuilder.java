@@ -102,6 +102,9 @@ final class ProjectionBuilder {
         if (order == null || !violations.isEmpty()) {
             return null;
         }
+        if (event.hasUnreadableTime() && order.skipsByTime() && !wasRecorded.test("")) {
+            violations.add(Ordering.unreadableTime(contract.id()));
+        }
         return order.read(contract.id(), event, fields, violations);
     }
 

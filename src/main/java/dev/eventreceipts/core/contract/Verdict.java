@@ -1,7 +1,9 @@
 package dev.eventreceipts.core.contract;
 
+import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.core.cloudevent.Violation;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -54,6 +56,12 @@ public sealed interface Verdict {
                     unmet.toString(),
                     rawValues,
                     null);
+        }
+
+        /** The event's key, if the consumer sends its events in strict order. */
+        public Optional<Ordering.Key> findStrictKey() {
+            return Optional.ofNullable(key)
+                    .filter(found -> deliverTo != null && found.order().mode() == EventOrder.STRICT);
         }
 
         public boolean isFiltered() {

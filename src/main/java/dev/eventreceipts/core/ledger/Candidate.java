@@ -2,6 +2,7 @@ package dev.eventreceipts.core.ledger;
 
 import dev.eventreceipts.core.cloudevent.AvroData;
 import dev.eventreceipts.core.cloudevent.Delivery;
+import dev.eventreceipts.core.cloudevent.DeliveryState;
 import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.ReadResult;
@@ -14,6 +15,7 @@ import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.NewRejection;
+import dev.eventreceipts.core.rejection.PlaceTable.NewPlace;
 import dev.eventreceipts.core.rejection.RejectionDetails;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -242,7 +244,7 @@ public sealed interface Candidate {
          */
         public NewRejection toRejection(
                 RejectionDetails details, Instant seenAt, Delivery input, List<String> offeredTo) {
-            return toRejection(details, seenAt, input, offeredTo, tombstoneIdsForReplay());
+            return keepPlace(toRejection(details, seenAt, input, offeredTo, tombstoneIdsForReplay()), seenAt, 0);
         }
 
         private NewRejection toRejection(
@@ -260,7 +262,33 @@ public sealed interface Candidate {
                     input,
                     offeredTo,
                     seenAt,
-                    tombstoneIds);
+                    tombstoneIds,
+                    null);
+        }
+
+        /** Whether a consumer in strict order rejects this event. */
+        boolean isRejectedInStrictOrder() {
+            return verdicts.stream()
+                    .anyMatch(verdict -> verdict instanceof Verdict.Rejected
+                            && findStrict(verdict.consumer()).isPresent());
+        }
+
+        /**
+         * Adds a place to a rejection of this event, if it comes from the contract of a consumer in strict order.
+         *
+         * @param arrivedAt see {@link NewPlace}
+         */
+        NewRejection keepPlace(NewRejection rejection, @Nullable Instant arrivedAt, int index) {
+            return findStrict(rejection.details().consumer())
+                    .filter(_ -> rejection.details().state() == DeliveryState.CONTRACT_UPDATE_REQUIRED)
+                    .map(contract ->
+                            new NewPlace(contract.findKeyIdOfRejected(event).orElse(null), arrivedAt, index))
+                    .map(rejection::withPlace)
+                    .orElse(rejection);
+        }
+
+        private Optional<ConsumerContract> findStrict(@Nullable String consumer) {
+            return Optional.ofNullable(consumer).flatMap(contracts::find).filter(ConsumerContract::isStrict);
         }
 
         /** The event's schema version, as a consumer's contract identifies it. */
@@ -297,7 +325,7 @@ public sealed interface Candidate {
         }
 
         /** The verdicts of the consumers that accept the event. */
-        List<Verdict.Accepted> acceptances() {
+        public List<Verdict.Accepted> acceptances() {
             return verdicts.stream()
                     .filter(Verdict.Accepted.class::isInstance)
                     .map(Verdict.Accepted.class::cast)
@@ -348,7 +376,7 @@ public sealed interface Candidate {
         @Override
         public NewRejection toRejection(RejectionDetails details, Instant seenAt) {
             return new NewRejection(
-                    rejectionId, details, result.event(), null, delivery, List.of(), seenAt, tombstoneIds());
+                    rejectionId, details, result.event(), null, delivery, List.of(), seenAt, tombstoneIds(), null);
         }
 
         private boolean mayBeBatch() {

@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.ledger;
 
+import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.rejection.NewRejection;
 import dev.eventreceipts.core.rejection.RejectionDetails;
 import dev.eventreceipts.core.rejection.RejectionStore;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -130,7 +132,7 @@ final class GroupRecorder {
 
     private Map<UUID, NewReceipt> proposeMissing(List<Candidate.Valid> events, KnownReceipts known) {
         Map<UUID, NewReceipt> proposed = inserter.propose(events, known, inserter::newEventKey);
-        proposed.replaceAll((_, receipt) -> receipt.withMessage());
+        proposed.replaceAll((_, receipt) -> receipt.withMessage(inserter.placeOf(receipt.candidate())));
         return proposed;
     }
 
@@ -163,7 +165,7 @@ final class GroupRecorder {
     private List<RecordingResult> decideAndStore(List<? extends Candidate> group, KnownReceipts known) {
         ResultResolver resolver = ResultResolver.forDeliveries(known, inserter::firstDeliveryOf, now);
         List<RecordingResult> decided = group.stream().map(resolver::decide).toList();
-        List<RecordingResult> results = storeRejections(group, decided);
+        List<RecordingResult> results = storeRejections(group, decided, known);
         List<Candidate> justErased = IntStream.range(0, group.size())
                 .filter(i -> results.get(i).erased() && !decided.get(i).erased())
                 .<Candidate>mapToObj(group::get)
@@ -187,10 +189,11 @@ final class GroupRecorder {
      * Stores the rejected inputs. Returns the same results, with the id of each rejection and without the erased
      * rejections, in a list that may be changed.
      */
-    private List<RecordingResult> storeRejections(List<? extends Candidate> group, List<RecordingResult> results) {
+    private List<RecordingResult> storeRejections(
+            List<? extends Candidate> group, List<RecordingResult> results, KnownReceipts known) {
         List<List<NewRejection>> byCandidate = new ArrayList<>();
         for (int i = 0; i < group.size(); i++) {
-            byCandidate.add(toRejections(group.get(i), results.get(i), inserter.timeOf(group.get(i))));
+            byCandidate.add(toRejections(group.get(i), results.get(i), known));
         }
         List<NewRejection> all = byCandidate.stream().flatMap(List::stream).toList();
         Set<UUID> erased = rejectionStore.store(writer, all, now);
@@ -210,13 +213,26 @@ final class GroupRecorder {
         return withIds;
     }
 
-    private List<NewRejection> toRejections(Candidate candidate, RecordingResult result, Instant seenAt) {
+    private List<NewRejection> toRejections(Candidate candidate, RecordingResult result, KnownReceipts known) {
         if (result.erased()) {
             return List.of();
         }
         return result.rejections().stream()
-                .map(details -> candidate.toRejection(details, seenAt))
+                .map(details -> candidate.toRejection(details, inserter.timeOf(candidate)))
+                .map(rejection ->
+                        candidate instanceof Candidate.Valid event && !isRecordedEarlier(event, rejection, known)
+                                ? event.keepPlace(rejection, null, inserter.placeOf(event))
+                                : rejection)
                 .toList();
+    }
+
+    /** Whether an earlier delivery has a receipt for this id and consumer, and therefore has the event's place. */
+    private boolean isRecordedEarlier(Candidate.Valid candidate, NewRejection rejection, KnownReceipts known) {
+        String consumer = Objects.toString(rejection.details().consumer(), "");
+        UUID receiptId =
+                Ids.receiptId(candidate.event().source(), candidate.event().id(), consumer);
+        Candidate first = inserter.firstDeliveryOf(receiptId);
+        return known.isIdTaken(receiptId) && (first == null || inserter.placeOf(first) < inserter.placeOf(candidate));
     }
 
     /** Counts the new receipts as traffic. Call it after the commit. */

@@ -56,7 +56,7 @@ public class LedgerReplay {
         List<NewMessage> wanted = new ArrayList<>();
         for (int i = 0; i < events.size(); i++) {
             RecordingResult result = results.get(i);
-            messagesOf(events.get(i)).stream()
+            messagesOf(events.get(i), i).stream()
                     .filter(message -> !result.erased() && result.hasUnfilteredReceipt(message.receipt()))
                     .forEach(wanted::add);
         }
@@ -91,12 +91,13 @@ public class LedgerReplay {
                 .toList();
     }
 
-    private List<NewMessage> messagesOf(Candidate.Valid candidate) {
+    private List<NewMessage> messagesOf(Candidate.Valid candidate, int place) {
         Instant arrivedAt = Objects.requireNonNullElseGet(candidate.arrivedAt(), clock::instant);
         List<NewMessage> messages = new ArrayList<>();
         for (Verdict.Accepted verdict : candidate.acceptances()) {
             if (verdict.deliverTo() != null) {
-                messages.add(new NewMessage(candidate.receiptId(verdict), verdict, candidate.event(), arrivedAt));
+                messages.add(
+                        new NewMessage(candidate.receiptId(verdict), verdict, candidate.event(), arrivedAt, place));
             }
         }
         return messages;

@@ -7,6 +7,7 @@ import dev.eventreceipts.core.traffic.RegisteredKind;
 import dev.eventreceipts.core.traffic.TrafficCounter;
 import dev.eventreceipts.support.database.Horizon;
 import dev.eventreceipts.support.database.SqlWriter;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
@@ -75,6 +76,11 @@ final class ReceiptInserter {
     /** The time of a candidate's event row, receipts and rejections, from {@link #assignTimesInOrder}. */
     Instant timeOf(Candidate candidate) {
         return Objects.requireNonNull(times.get(keyOf(candidate)));
+    }
+
+    /** A candidate's index among those that arrived together, whether it is accepted or rejected. */
+    int placeOf(Candidate candidate) {
+        return (int) Duration.between(now, timeOf(candidate)).dividedBy(RecordedEvent.SPACING);
     }
 
     private static UUID keyOf(Candidate candidate) {

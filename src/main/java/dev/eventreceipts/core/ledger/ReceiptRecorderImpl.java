@@ -103,7 +103,7 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
         GroupRecorder recorder =
                 new GroupRecorder(writer, clock.instant(), receiptTable, rejectionStore, trafficCounter);
         try {
-            if (needsTransaction) {
+            if (needsTransaction || group.stream().anyMatch(ReceiptRecorderImpl::mayHoldKey)) {
                 writeInTransaction(group, recorder);
             } else {
                 writeInTwoSteps(group, recorder);
@@ -144,7 +144,15 @@ class ReceiptRecorderImpl implements ReceiptRecorder, AutoCloseable {
         answer(remaining, recorder.recordRemaining(candidatesOf(remaining), first), recorder);
     }
 
-    /** On H2, both steps share a transaction, so no delivery may be answered between them. */
+    private static boolean mayHoldKey(Pending delivery) {
+        return delivery.candidates.stream()
+                .anyMatch(candidate -> candidate instanceof Candidate.Valid event && event.isRejectedInStrictOrder());
+    }
+
+    /**
+     * Lets both steps share a transaction, so no delivery may be answered between them. H2 always needs that. So does a
+     * rejection that holds a key: it must be committed with the later messages of its group, and get the same time.
+     */
     private void writeInTransaction(List<Pending> group, GroupRecorder recorder) {
         List<RecordingResult> results =
                 writer.inTransactionWithShortLockTimeout(() -> recorder.recordDeliveries(candidatesOf(group)));

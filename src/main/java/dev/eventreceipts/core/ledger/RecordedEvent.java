@@ -294,7 +294,8 @@ public class RecordedEvent implements Sized {
                 parseVersion(schemaVersion),
                 versionFromExtension,
                 recordKey,
-                null);
+                null,
+                false);
     }
 
     static Map<String, Object> parseExtensions(@Nullable String column) {

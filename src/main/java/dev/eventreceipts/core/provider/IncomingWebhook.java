@@ -43,6 +43,10 @@ public final class IncomingWebhook {
     private static final Pattern EPOCH_TIME = Pattern.compile("\\d{1,13}");
     private static final Pattern SECONDS_WITH_FRACTION = Pattern.compile("\\d{1,10}\\.\\d{1,12}");
 
+    /** A template such as <code>{/at}Z</code> appends an offset, which counts only for times without their own. */
+    private static final Pattern APPENDED_OFFSET =
+            Pattern.compile("(Z|UTC|[+-]\\d\\d:?\\d\\d)(?:Z|[+-]\\d\\d:\\d\\d)$");
+
     /** Matches a URL up to its path. The first group is what precedes the port, and the second is the port. */
     private static final Pattern ORIGIN = Pattern.compile("^(\\w+://[^/?#]*?)(:\\d+)?(?=[/?#]|$)");
 
@@ -266,7 +270,8 @@ public final class IncomingWebhook {
      */
     @Nullable
     String eventTime(@Nullable Template template) {
-        String text = Objects.toString(text(template), "");
+        String text =
+                APPENDED_OFFSET.matcher(Objects.toString(text(template), "")).replaceFirst("$1");
         return SECONDS_WITH_FRACTION.matcher(text).matches()
                 ? Instant.EPOCH
                         .plus(new BigDecimal(text).movePointRight(6).longValue(), ChronoUnit.MICROS)

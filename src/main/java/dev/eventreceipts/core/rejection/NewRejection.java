@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param offeredTo the consumers that subscribe to the event's type; each gets a receipt or a rejection of its own
  * @param firstSeenAt when the input was first delivered, which determines its position in a replay
  * @param tombstoneIds the ids under which an erasure may have left a tombstone for the input, besides {@code id}
+ * @param place null unless the event keeps its place in a consumer's strict order
  */
 public record NewRejection(
         UUID id,
@@ -27,7 +28,8 @@ public record NewRejection(
         Delivery delivery,
         List<String> offeredTo,
         Instant firstSeenAt,
-        List<UUID> tombstoneIds) {
+        List<UUID> tombstoneIds,
+        PlaceTable.@Nullable NewPlace place) {
 
     /**
      * Computes the rejection id for a valid event: one that a consumer rejects, or to whose type no consumer
@@ -50,6 +52,11 @@ public record NewRejection(
                 details.violations(),
                 provider.withoutChanges(event.json()),
                 provider.stableExtensionsBesideData());
+    }
+
+    public NewRejection withPlace(PlaceTable.NewPlace kept) {
+        return new NewRejection(
+                id, details, event, schemaVersion, delivery, offeredTo, firstSeenAt, tombstoneIds, kept);
     }
 
     Stream<UUID> allTombstoneIds() {

@@ -19,14 +19,15 @@ import org.springframework.stereotype.Component;
 @Component
 public class OpenRejectionTable {
 
-    private static final int PAGE_SIZE = 500;
+    public static final int PAGE_SIZE = 500;
 
     private static final String RESOLVE = """
-            update event_receipts_rejection set resolution = 'resolved', closed_at = current_timestamp, receipts = ?
+            update event_receipts_rejection set resolution = 'resolved', closed_at = current_timestamp, receipts = ?,
+                holds = null
             where id = ? and seen = ? and resolution = 'open'""";
 
     private static final String DISMISS = """
-            update event_receipts_rejection set resolution = 'dismissed', closed_at = current_timestamp
+            update event_receipts_rejection set resolution = 'dismissed', closed_at = current_timestamp, holds = null
             where id = ? and resolution = 'open'""";
 
     /**
@@ -38,6 +39,7 @@ public class OpenRejectionTable {
             where id = ?""";
 
     private final JdbcTemplate jdbc;
+    private final PlaceTable.Listener placeListener;
 
     /**
      * When an input was last rejected.
@@ -51,7 +53,8 @@ public class OpenRejectionTable {
             String reason,
             Instant at) {}
 
-    OpenRejectionTable(Database database) {
+    OpenRejectionTable(Database database, PlaceTable.Listener placeListener) {
+        this.placeListener = placeListener;
         this.jdbc = database.shared().jdbc();
     }
 
@@ -111,6 +114,8 @@ public class OpenRejectionTable {
                     each.getKey().count()
                 })
                 .toList();
+        placeListener.beforeClosing(
+                receipts.keySet().stream().map(Rejection::id).toList());
         jdbc.batchUpdate(RESOLVE, rows);
     }
 
@@ -133,6 +138,7 @@ public class OpenRejectionTable {
                 .sorted() // All writers lock rows in this order.
                 .map(id -> new Object[] {id})
                 .toList();
+        placeListener.beforeClosing(ids);
         return IntStream.of(jdbc.batchUpdate(DISMISS, rows)).sum();
     }
 }

@@ -47,6 +47,9 @@ import tools.jackson.databind.json.JsonMapper;
 @SuppressWarnings("UnusedVariable") // Queries read the fields.
 public class Rejection implements Sized {
 
+    /** The {@link #lastTryReason} if the automatic replay has left the event out, because a later one has run. */
+    public static final String OVERTAKEN = "overtaken";
+
     @Id
     private UUID id;
 
@@ -215,6 +218,11 @@ public class Rejection implements Sized {
         return consumer != null
                 && !receipts().isEmpty()
                 && !Ids.lowest(receipts().getFirst()).equals(Ids.lowest(id));
+    }
+
+    /** Whether the last replay was the automatic one, and has left the event out; see {@link #OVERTAKEN}. */
+    public boolean isOvertaken() {
+        return OVERTAKEN.equals(lastTryReason);
     }
 
     public boolean wasSeenAfterClosing() {

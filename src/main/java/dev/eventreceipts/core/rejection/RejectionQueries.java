@@ -105,6 +105,30 @@ public class RejectionQueries {
                         order by resolution, cause, first_seen_at limit 1""").param(cause.hash()).query(SqlValues.ID).optional();
     }
 
+    /**
+     * What rejections mean for a strict order.
+     *
+     * @param holding the oldest rejection that holds a key; null if there is none
+     * @param overtaken the oldest one that is {@linkplain Rejection#OVERTAKEN overtaken}; null if there is none
+     */
+    public record EffectOnOrder(
+            @Nullable UUID holding, @Nullable UUID overtaken) {}
+
+    /** Examines the oldest hundred open rejections with this cause. */
+    public EffectOnOrder findEffectOnOrder(RejectionCause cause) {
+        String oldest = """
+                (select id from (select id, holds, last_try_reason, first_seen_at from event_receipts_rejection
+                        where resolution = 'open' and cause = :cause order by resolution, cause, first_seen_at limit 100) oldest
+                    where %s order by first_seen_at limit 1)""";
+        return jdbc.sql("select %s, %s"
+                        .formatted(
+                                oldest.formatted("holds is not null"), oldest.formatted("last_try_reason = :reason")))
+                .param("cause", cause.hash())
+                .param("reason", Rejection.OVERTAKEN)
+                .query((row, _) -> new EffectOnOrder(row.getObject(1, UUID.class), row.getObject(2, UUID.class)))
+                .single();
+    }
+
     /** Whether a rejection with this cause has been open since before this time. */
     public boolean hasOpenBefore(RejectionCause cause, Instant time) {
         return jdbc.sql("""

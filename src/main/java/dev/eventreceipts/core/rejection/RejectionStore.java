@@ -56,13 +56,15 @@ public class RejectionStore {
     /**
      * The assignments that count more deliveries of a rejected input, and reopen the rejection. The flag
      * {@code unhandled} (see {@link UnhandledTypePolicy}) lets a rejection expire without an incident. It is never
-     * newly set on an open rejection, because that is waiting for a person's decision.
+     * newly set on an open rejection, because that is waiting for a person's decision. A reopened rejection holds no
+     * key, so that a retry does not undo a dismissal.
      */
     private static final String COUNT_AND_REOPEN = """
             seen = stored.seen + %s, last_seen_at = greatest(stored.last_seen_at, %s), offered_to = %s,
             unhandled = (%s and (stored.unhandled or stored.resolution <> 'open')),
             resolution = case when {staysClosed} then stored.resolution else 'open' end,
             closed_at = case when {staysClosed} then stored.closed_at end,
+            holds = case when stored.resolution = 'open' then stored.holds end,
             receipts = case when {staysClosed} then stored.receipts end""".replace("{staysClosed}", IS_RECORDED_AS_NEW);
 
     private static final String COUNT_DELIVERY = "update event_receipts_rejection stored set "
@@ -171,6 +173,10 @@ public class RejectionStore {
      * id, such as a receipt id; see {@link Ids}.
      */
     public List<UUID> findIdsOfEvents(Collection<UUID> events) {
+        return findIdsOfEvents(database, events);
+    }
+
+    static List<UUID> findIdsOfEvents(Database database, Collection<UUID> events) {
         List<KeyRange> ranges = events.stream()
                 .map(id -> new KeyRange(Ids.lowest(id), Ids.highest(id)))
                 .toList();
@@ -200,6 +206,7 @@ public class RejectionStore {
                 pipeline.send();
                 storeRowByRow(writer, rejections, now);
             }
+            rejections.forEach(rejection -> PlaceTable.keep(pipeline, rejection));
             return takeBackErased(pipeline, rejections);
         });
         return erased.get();

@@ -457,7 +457,8 @@ final class Comparison {
         if (order == null) {
             return "none";
         }
-        String text = order.mode() + " by the key " + String.join(", ", order.key());
+        String text = order.mode() + " by the key " + String.join(", ", order.key())
+                + (order.scope() == null ? "" : " across all sources");
         return order.by() == null ? text : text + " (sorted by " + order.by() + ")";
     }
 

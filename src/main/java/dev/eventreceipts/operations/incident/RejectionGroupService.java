@@ -3,6 +3,7 @@ package dev.eventreceipts.operations.incident;
 import dev.eventreceipts.core.cloudevent.OwnEvents;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.contract.AcceptedVersion;
+import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.detection.IncidentDetector;
@@ -11,6 +12,7 @@ import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.rejection.RejectionCause;
 import dev.eventreceipts.core.rejection.RejectionQueries;
+import dev.eventreceipts.core.rejection.RejectionQueries.EffectOnOrder;
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.core.rejection.UnhandledTypePolicy;
 import dev.eventreceipts.core.revision.ContractRegistry;
@@ -190,9 +192,29 @@ public class RejectionGroupService implements IncidentDetector {
                 title(plain, change),
                 isTooLarge
                         ? "Raise event-receipts.max-event-size, and let the provider send the webhooks again."
-                        : "Rejected events of %s so far: %s.%s".formatted(types, count, schemas),
+                        : "Rejected events of %s so far: %s.%s%s"
+                                .formatted(types, count, schemas, describeEffectOnOrder(cause)),
                 count,
                 clock.instant());
+    }
+
+    /** What the rejections mean for their consumer's order. Only a consumer in strict order costs a query. */
+    public EffectOnOrder findEffectOnOrder(RejectionCause cause) {
+        return Optional.ofNullable(cause.consumer())
+                .flatMap(contracts.freshIfAvailable()::find)
+                .filter(ConsumerContract::isStrict)
+                .map(_ -> rejectionQueries.findEffectOnOrder(cause))
+                .orElse(new EffectOnOrder(null, null));
+    }
+
+    private String describeEffectOnOrder(RejectionCause cause) {
+        EffectOnOrder effect = findEffectOnOrder(cause);
+        String held =
+                " Later events of the same key wait until a rejection is replayed or dismissed, beginning with %s.";
+        String overtaken = " The automatic replay has left out %s, because a later event of its key has already run."
+                + " Replay such events to run them out of order, or dismiss them.";
+        return (effect.holding() == null ? "" : held.formatted("/rejections/" + effect.holding()))
+                + (effect.overtaken() == null ? "" : overtaken.formatted("/rejections/" + effect.overtaken()));
     }
 
     /** A sentence that names the schema that the events violate; empty if they have another reason. */

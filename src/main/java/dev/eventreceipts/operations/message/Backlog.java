@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param failures the ten most frequent reasons for failure, the most frequent first
  * @param moreCauses how many other causes there are
  * @param blockedKeys the ten keys in the order {@code strict} or {@code once} that a failed message has blocked most
- *     recently
+ *     recently, and up to ten that a rejection holds
  * @param nextAttemptAt absent if no attempt is scheduled
  * @param circuitBreakerOpen whether this instance sends only single messages as probes, because the target is
  *     unavailable. False if no message is on its way, for example because another instance has delivered the backlog

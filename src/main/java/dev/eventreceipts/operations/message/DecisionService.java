@@ -1,6 +1,7 @@
 package dev.eventreceipts.operations.message;
 
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.outbox.Decision;
@@ -9,6 +10,7 @@ import dev.eventreceipts.outbound.outbox.MessageRepository;
 import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.PauseService;
+import dev.eventreceipts.outbound.outbox.PauseService.ResumingInOrder;
 import dev.eventreceipts.outbound.worker.WorkerManager;
 import dev.eventreceipts.support.audit.AuditItemTable;
 import dev.eventreceipts.support.audit.AuditLog;
@@ -33,6 +35,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -212,10 +215,23 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
 
     /** Whether a resend of the consumer's messages is still running in the background. */
     public boolean isResending(String consumer) {
+        return findResend(consumer).isPresent();
+    }
+
+    @EventListener
+    void refuseResumeDuringResend(ResumingInOrder resume) {
+        Job job = findResend(resume.consumer()).orElse(null);
+        if (job != null) {
+            throw resume.refusal("the resend %s, which %s started at %s,"
+                    .formatted(job.id(), job.operator(), Finding.format(job.createdAt())));
+        }
+    }
+
+    private Optional<Job> findResend(String consumer) {
         return jobs.findRunning(this).stream()
-                .map(job -> job.selection(this))
-                .anyMatch(selection ->
-                        selection.command.decision == Decision.RESEND && consumer.equals(selection.filter.consumer()));
+                .filter(job -> job.selection(this).command.decision == Decision.RESEND)
+                .filter(job -> consumer.equals(job.selection(this).filter.consumer()))
+                .findFirst();
     }
 
     /** Rejects a resend that would also repeat correct results, or that would run the faulty code again. */

@@ -3,6 +3,7 @@ package dev.eventreceipts.operations.message;
 import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.detection.IncidentDetector;
 import dev.eventreceipts.core.detection.IncidentKind;
+import dev.eventreceipts.core.rejection.PlaceTable;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.outbox.Cause;
 import dev.eventreceipts.outbound.outbox.MessageQueries;
@@ -39,6 +40,7 @@ import org.springframework.stereotype.Component;
  *   <li>An outage explains why the consumer's messages are retried or overdue, but not why they need a decision.
  *   <li>A missing target explains why the messages of its consumer are overdue.
  *   <li>Reported failures explain why messages are overdue that wait behind a failed message of their key.
+ *   <li>A rejection explains the messages whose key it holds. They get a minute to catch up after it is closed.
  *   <li>A pause explains all messages of its consumer, except those that need a decision.
  *   <li>Postponed messages are neither an outage nor failures, and explain neither. Their backlog is one stall.
  * </ul>
@@ -59,6 +61,7 @@ class MessageDetector implements IncidentDetector {
     private final DatabaseClock clock;
     private final PauseService pauses;
     private final Database database;
+    private final PlaceTable places;
 
     /**
      * What is known about the unfinished messages of one consumer.
@@ -85,7 +88,9 @@ class MessageDetector implements IncidentDetector {
             ContractRegistry contracts,
             DatabaseClock clock,
             PauseService pauses,
-            Database database) {
+            Database database,
+            PlaceTable places) {
+        this.places = places;
         this.messageQueries = messageQueries;
         this.missingTargets = missingTargets;
         this.contracts = contracts;
@@ -203,11 +208,13 @@ class MessageDetector implements IncidentDetector {
 
     /** @param isFailing whether an incident explains the messages that wait behind a failed one */
     private Optional<Overdue> findOldestOverdue(Symptoms symptoms, boolean isFailing) {
-        Stream<Overdue> overdue =
-                messageQueries.findOverdue(symptoms.consumer(), symptoms.now().minus(OVERDUE)).stream();
+        Instant before = symptoms.now().minus(OVERDUE);
+        List<Overdue> found = messageQueries.findOverdue(symptoms.consumer(), before);
+        boolean isCatchingUp = !found.isEmpty() && places.wasClosedSince(symptoms.consumer(), before);
+        Stream<Overdue> overdue = found.stream().filter(message -> !(isCatchingUp && message.isWaiting()));
         Stream<Overdue> postponed = symptoms.postponed().stream()
                 .filter(cause -> cause.since().plus(patienceWith(cause)).isBefore(symptoms.now()))
-                .map(cause -> new Overdue(cause.since(), false));
+                .map(cause -> new Overdue(cause.since(), false, false));
         return Stream.concat(overdue, postponed)
                 .filter(message -> !(isFailing && message.hasFailedHead()))
                 .min(Comparator.comparing(Overdue::since));

@@ -50,6 +50,11 @@ public class TestKitOperations {
         return messageQueries.findBlocker(id).flatMap(messages::findById);
     }
 
+    /** See {@link MessageQueries#findHolder}. */
+    public Optional<UUID> findHolder(UUID id) {
+        return messageQueries.findHolder(id);
+    }
+
     /** Closes this instance's circuit breakers for the consumers of these messages, and wakes their workers. */
     public void closeCircuitBreakers(List<UUID> ids) {
         closeCircuitBreakersOf(messages.findByIdIn(ids));

@@ -8,6 +8,8 @@ import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.OpenRejectionTable;
 import dev.eventreceipts.core.rejection.OpenRejectionTable.LastRejection;
+import dev.eventreceipts.core.rejection.PlaceTable;
+import dev.eventreceipts.core.rejection.PlaceTable.Place;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.support.database.Database;
@@ -20,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
@@ -56,7 +60,11 @@ public class RejectionResolver {
     private final ProducerRegistry producers;
     private final DatabaseClock clock;
 
+    private final PlaceTable places;
+    private final PlaceTable.Listener placeListener;
+
     private UUID lastChecked = START;
+    private @Nullable Place lastHolding;
 
     RejectionResolver(
             OpenRejectionTable openRejections,
@@ -65,7 +73,11 @@ public class RejectionResolver {
             DryRunService dryRuns,
             Database database,
             ProducerRegistry producers,
-            DatabaseClock clock) {
+            DatabaseClock clock,
+            PlaceTable places,
+            PlaceTable.Listener placeListener) {
+        this.placeListener = placeListener;
+        this.places = places;
         this.openRejections = openRejections;
         this.rejections = rejections;
         this.ledgerQueries = ledgerQueries;
@@ -75,19 +87,66 @@ public class RejectionResolver {
         this.clock = clock;
     }
 
-    /** Checks the newest open rejections, and then continues the scan of all open ones for about a second at most. */
+    /**
+     * Checks the rejections that hold a key, because other events wait for them, and then the newest open ones. Then it
+     * continues the scan of all open ones. Each of the two scans takes about a second at most.
+     */
     @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
     public synchronized void run() {
+        scan(this::nextHolding);
         check(openRejections.findIdsSince(clock.instant().minus(TIME_FOR_COPY)));
+        scan(this::nextOpen);
+    }
+
+    private List<UUID> nextHolding() {
+        List<Place> page = places.findHoldingAfter(lastHolding, OpenRejectionTable.PAGE_SIZE);
+        lastHolding = page.isEmpty() ? null : page.getLast();
+        endHoldsOfRecorded(page);
+        return page.stream().map(Place::rejection).toList();
+    }
+
+    /**
+     * An event that its consumer has recorded holds no key, even if its rejection stays open because another version of
+     * it was rejected again.
+     */
+    private void endHoldsOfRecorded(List<Place> holding) {
+        Map<UUID, List<Recording>> byEvent =
+                findRecordings(holding.stream().map(Place::rejection).toList());
+        List<UUID> recorded = holding.stream()
+                .filter(place -> byEvent.getOrDefault(Ids.lowest(place.rejection()), List.of()).stream()
+                        .anyMatch(recording -> recording.consumer().equals(place.consumer())
+                                && recording.type().equals(place.type())))
+                .map(Place::rejection)
+                .toList();
+        if (!recorded.isEmpty()) {
+            database.runInWriteTransaction(() -> {
+                placeListener.beforeClosing(recorded);
+                places.giveUp(places.lockHolding(recorded));
+            });
+        }
+    }
+
+    private Map<UUID, List<Recording>> findRecordings(List<UUID> rejectionIds) {
+        return rejectionIds.isEmpty()
+                ? Map.of()
+                : ledgerQueries.findRecordings(rejectionIds).stream()
+                        .collect(Collectors.groupingBy(recording -> Ids.lowest(recording.receipt())));
+    }
+
+    private List<UUID> nextOpen() {
+        List<UUID> page = openRejections.findIdsAfter(lastChecked);
+        lastChecked = page.isEmpty() ? START : page.getLast();
+        return page;
+    }
+
+    private void scan(Supplier<List<UUID>> pages) {
         Deadline deadline = Deadline.after(MAX_RUN);
         int pagesWithoutWork = 0;
         while (pagesWithoutWork < MAX_PAGES_WITHOUT_WORK && !deadline.hasPassed()) {
-            List<UUID> page = openRejections.findIdsAfter(lastChecked);
+            List<UUID> page = pages.get();
             if (page.isEmpty()) {
-                lastChecked = START;
                 return;
             }
-            lastChecked = page.getLast();
             pagesWithoutWork += check(page) ? 0 : 1;
         }
     }
@@ -111,8 +170,7 @@ public class RejectionResolver {
      * and reading them all would push the index that deliveries need out of the database's cache.
      */
     private List<UUID> findWithLaterReceipt(List<UUID> rejectionIds) {
-        Map<UUID, List<Recording>> byEvent = ledgerQueries.findRecordings(rejectionIds).stream()
-                .collect(Collectors.groupingBy(recording -> Ids.lowest(recording.receipt())));
+        Map<UUID, List<Recording>> byEvent = findRecordings(rejectionIds);
         List<UUID> withReceipt = rejectionIds.stream()
                 .filter(id -> byEvent.containsKey(Ids.lowest(id)))
                 .toList();

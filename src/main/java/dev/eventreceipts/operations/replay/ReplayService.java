@@ -4,6 +4,7 @@ import dev.eventreceipts.core.rejection.RejectionQueries;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.SubscriptionChanged;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
+import dev.eventreceipts.outbound.outbox.PauseService.ResumingInOrder;
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.job.Job;
@@ -82,6 +83,16 @@ public class ReplayService {
                     "The consumer {} is new, or its types, from or when have changed. Events that arrived earlier are not replayed automatically. To process them, choose Replay on the consumer's page in the console, or POST {} to /replays",
                     change.consumer(),
                     "{\"events\": {\"consumer\": \"%s\"}}".formatted(change.consumer()));
+        }
+    }
+
+    @EventListener
+    void refuseResumeDuringReplay(ResumingInOrder resume) {
+        for (Job job : jobs.findRunning(jobKind)) {
+            EventFilter period = job.selection(jobKind).events();
+            if (period != null && period.consumer().equals(resume.consumer())) {
+                throw resume.refusal("the replay " + toReplay(job).path());
+            }
         }
     }
 

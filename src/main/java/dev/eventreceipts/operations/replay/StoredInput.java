@@ -7,6 +7,7 @@ import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.rejection.Rejection;
 import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -38,6 +39,16 @@ record StoredInput(
      */
     Instant arrivalOf(int index) {
         return rejection.firstSeenAt().minus(RecordedEvent.SPACING.multipliedBy(validEvents.size() - 1L - index));
+    }
+
+    /** The ids of the keys in which the accepted events would be sent in strict order. */
+    Stream<UUID> strictKeyIds() {
+        return validEvents.stream()
+                .flatMap(valid -> valid.acceptances().stream()
+                        .flatMap(verdict -> verdict
+                                .findStrictKey()
+                                .map(key -> key.order().idOf(verdict.consumer(), valid.event(), key.value()))
+                                .stream()));
     }
 
     Stream<EventSummary> allEvents() {

@@ -109,6 +109,7 @@ final class Listener implements Handler {
         attributes.put("from", Set.copyOf(method.contract().from()));
         attributes.put("resultVersion", method.contract().resultVersion());
         attributes.put("key", order.map(Ordering::key));
+        attributes.put("keyScope", order.map(Ordering::scope));
         attributes.put("order", order.map(Ordering::mode));
         attributes.put("orderBy", order.map(Ordering::by));
         attributes.put("timeout", method.limits().timeout());

@@ -119,13 +119,16 @@ final class ListenerContractFactory {
     private static @Nullable Ordering orderingOf(WebhookListener annotation) {
         String by = annotation.orderBy().isEmpty() ? null : annotation.orderBy();
         List<String> key = keyOf(annotation);
+        Assert.isTrue(annotation.keyScope().matches("source|all"), "keyScope must be \"source\" or \"all\"");
+        Ordering.Scope scope = annotation.keyScope().equals("all") ? Ordering.Scope.ALL : null;
         if (key.isEmpty()) {
+            Assert.isTrue(scope == null, "keyScope needs a key, as in key = \"customer\"");
             Assert.isTrue(
                     annotation.order() == EventOrder.ONE_AT_A_TIME && by == null,
                     "order and orderBy need a key, as in key = \"customer\"");
             return null;
         }
-        return new Ordering(key, annotation.order(), by);
+        return new Ordering(key, annotation.order(), by, scope);
     }
 
     /** Returns the parts of the listener's key. One empty string, as from an empty placeholder, means no key. */

@@ -119,6 +119,7 @@ final class ListenerMethod {
         return switch (place.substring(place.lastIndexOf('/') + 1)) {
             case "by" -> "orderBy";
             case "key" -> "key";
+            case "scope" -> "keyScope";
             case "dataschema" -> "dataschema";
             case "version", "name" -> "versions";
             default -> place.startsWith("/types") ? "type" : place;

@@ -1,6 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.support.audit.AuditLog;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Service;
 import org.springframework.util.StringUtils;
@@ -42,6 +44,19 @@ public class PauseService implements SmartInitializingSingleton {
     private final JdbcTemplate jdbc;
     private final ContractRegistry contracts;
     private final AuditLog audit;
+    private final ApplicationEventPublisher publisher;
+
+    /** Is published before a paused consumer in strict order is resumed. A listener throws to prevent that. */
+    public record ResumingInOrder(String consumer) {
+
+        /** @param job names a running job that still adds old events, which newer ones would overtake */
+        public ProblemException refusal(String job) {
+            return new ProblemException(
+                    ProblemType.JOB_RUNNING,
+                    "%s has the order strict, and %s is still running. Resume it when that has ended, because newer events would otherwise run first."
+                            .formatted(consumer, job));
+        }
+    }
 
     /** Who has paused a consumer, when, and why. */
     @Schema(name = "ConsumerPause")
@@ -60,7 +75,13 @@ public class PauseService implements SmartInitializingSingleton {
         }
     }
 
-    PauseService(Database database, JdbcTemplate jdbc, ContractRegistry contracts, AuditLog audit) {
+    PauseService(
+            Database database,
+            JdbcTemplate jdbc,
+            ContractRegistry contracts,
+            AuditLog audit,
+            ApplicationEventPublisher publisher) {
+        this.publisher = publisher;
         this.database = database;
         this.jdbc = jdbc;
         this.contracts = contracts;
@@ -87,9 +108,18 @@ public class PauseService implements SmartInitializingSingleton {
      * Resumes a consumer if it is paused. The {@link Poller} then has a worker skip the consumer's backoff, because
      * only an instance that has the target knows how long a call may still be running.
      *
-     * @throws ProblemException with 404 if the consumer has never existed
+     * @throws ProblemException with 404 if the consumer has never existed, and with 409 if its order is strict and a
+     *     job still adds old events
      */
     public void resume(String consumer, String operator, @Nullable String reason) {
+        boolean isStrict = contracts
+                .freshIfAvailable()
+                .find(consumer)
+                .filter(ConsumerContract::isStrict)
+                .isPresent();
+        if (isStrict && find(consumer).isPresent()) {
+            publisher.publishEvent(new ResumingInOrder(consumer));
+        }
         change(consumer, false, operator, reason);
     }
 

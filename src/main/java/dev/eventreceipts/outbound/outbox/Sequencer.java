@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.core.rejection.PlaceTable;
 import dev.eventreceipts.outbound.outbox.KeyPosition.Turn;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.Pipeline;
@@ -81,9 +82,13 @@ public class Sequencer {
      * are written as subqueries to hide them from PostgreSQL's planner: if no message was waiting when it last
      * collected statistics, it would read all waiting messages for each key. The result is joined, because H2 would
      * repeat all searches for each row of {@code receipt = any(…)}.
+     *
+     * <p>The same statement finds the rejection that holds a key. A second one could miss both that rejection and the
+     * message that has just taken its place.
      */
     private static final String FIND_CANDIDATES = """
-            select receipt, ordering_key, state, order_mode, is_counted, version, arrived_at, place
+            select receipt, ordering_key, state, order_mode, is_counted, version, arrived_at, place,
+                case when state = 'waiting' and order_mode = 'STRICT' then %2$s end as holder
             from unnest(array(select case searches.n
                 when 1 then (select receipt from event_receipts_outbox
                     where ordering_key = k.id and state = (select 'waiting') and version > :none
@@ -99,7 +104,7 @@ public class Sequencer {
                     order by ordering_key desc, state desc, version desc, arrived_at desc, place desc limit 1) end
                 from unnest(cast(:keys as uuid array)) k (id), (values (1), (2), (3), (4)) searches (n)
                 where (select 1 from event_receipts_outbox where head_of = k.id) is null)) found (id)
-                left join %s m on m.receipt = found.id
+                left join %1$s m on m.receipt = found.id
             where m.receipt is not null order by version desc""".replace(":none", Long.toString(KeyPosition.NO_VERSION));
 
     /**
@@ -135,12 +140,12 @@ public class Sequencer {
     private record Check(@Nullable UUID message, UUID key) {}
 
     /** A waiting or confirmed message on which the choice of its key's next message depends. */
-    private record Candidate(UUID id, UUID key, boolean isWaiting, KeyPosition position) {}
+    private record Candidate(UUID id, UUID key, boolean isWaiting, boolean isHeld, KeyPosition position) {}
 
     Sequencer(Database database, MessageUpdater updates) {
         this.insertLockRow = database.dialect().insertKeySql("event_receipts_sequencer", "consumer");
         this.findCandidates = FIND_CANDIDATES.formatted(
-                database.dialect().tableForJoin("event_receipts_outbox", "receipt", "found.id"));
+                database.dialect().tableForJoin("event_receipts_outbox", "receipt", "found.id"), PlaceTable.HOLDER_SQL);
         this.updates = updates;
     }
 
@@ -191,6 +196,17 @@ public class Sequencer {
         return new Progress(hasMore, isBlocked, superseded);
     }
 
+    /** Keeps every instance from releasing a message of this consumer until the caller's transaction has ended. */
+    void lock(Pipeline pipeline, String consumer) {
+        Map<String, Object> row = Map.of("consumer", consumer);
+        pipeline.update(insertLockRow, row);
+        pipeline.query(
+                        "select 1 from event_receipts_sequencer where consumer = :consumer for update",
+                        row,
+                        (_, _) -> true)
+                .get();
+    }
+
     /** Returns the ordering key of each message that the query finds. */
     private static Map<UUID, UUID> findChecks(Pipeline pipeline, String query, Map<String, Object> parameters) {
         Map<UUID, UUID> keys = new HashMap<>();
@@ -213,12 +229,14 @@ public class Sequencer {
     }
 
     /**
-     * Releases the first waiting message of each key that has no released message (no <em>head</em>). Returns the
-     * messages that were superseded instead; the next call of {@link #advance} checks their keys again.
+     * Releases the first waiting message of each key that has no released message (no <em>head</em>), unless an earlier
+     * rejection holds the key. Returns the messages that were superseded instead; the next call of {@link #advance}
+     * checks their keys again.
      */
     private List<UUID> chooseHeads(Pipeline pipeline, List<Candidate> candidates, @Nullable Set<UUID> scope) {
         Map<UUID, List<Candidate>> confirmedByKey = groupByKey(candidates, candidate -> !candidate.isWaiting);
         List<UUID> heads = new ArrayList<>();
+        List<UUID> held = new ArrayList<>();
         List<UUID> overtaken = new ArrayList<>();
         List<UUID> superseded = new ArrayList<>();
         for (List<Candidate> waiting :
@@ -226,6 +244,10 @@ public class Sequencer {
             Candidate first = chooseFirst(pipeline, waiting);
             if (scope != null && !scope.contains(first.id)) {
                 updates.keepCheck(pipeline, List.of(first.id));
+                continue;
+            }
+            if (first.isHeld) {
+                held.add(first.id);
                 continue;
             }
             Turn turn = confirmedByKey.getOrDefault(first.key, List.of()).stream()
@@ -240,6 +262,9 @@ public class Sequencer {
                 }
                 case SUPERSEDED -> superseded.add(first.id);
             }
+        }
+        if (!held.isEmpty()) {
+            updates.checkLater(pipeline, held);
         }
         if (!heads.isEmpty()) {
             updates.promote(pipeline, heads, overtaken);
@@ -290,6 +315,7 @@ public class Sequencer {
                 row.getObject("receipt", UUID.class),
                 row.getObject("ordering_key", UUID.class),
                 MessageState.parse(row.getString("state")) == MessageState.WAITING,
+                row.getObject("holder") != null,
                 toPosition(row));
     }
 

@@ -17,6 +17,8 @@
  *   <li>{@link OutboxMessageTable} inserts a message in the transaction that records its receipt.
  *   <li>{@link Sequencer}: a message with an ordering key is inserted as {@code waiting}, and becomes pending when it
  *       is next.
+ *   <li>{@link PlaceKeeper}: in strict order, a key's messages also wait for an earlier rejection, and the message that
+ *       resolves it takes its place.
  *   <li>{@link Poller} finds the consumers that have due messages.
  *   <li>{@link OutboxStore} leases messages, and stores each {@link Attempt}, whose {@link AttemptResult} decides the
  *       next {@link MessageState}.
@@ -47,7 +49,7 @@
  * <pre>
  * state                  due_at            head_of                 check_at
  * ---------------------  ----------------  ----------------------  ---------------------------------------------
- * waiting                not used          null                    now, until checked
+ * waiting                not used          null                    now, until checked (4)
  * pending, the head      next attempt      the key                 null; after a failed attempt, now (1) (2)
  * pending, not the head  next attempt      null                    like due_at; that check makes it waiting
  * sending                end of the lease  the key                 null
@@ -62,6 +64,7 @@
  *       blocks its key.
  *   <li>If the target may still be working on the message, the check is delayed by the target's timeout.
  *   <li>If an erasure dismisses a message that is being sent, the check is delayed until the end of the lease.
+ *   <li>While a rejection holds the key, its first message is checked again after some seconds.
  * </ol>
  *
  * <h2>An example</h2>

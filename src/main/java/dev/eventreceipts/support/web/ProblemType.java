@@ -103,6 +103,8 @@ public enum ProblemType {
     REJECTION_CLOSED(409, "The rejection is closed"),
     /** Start a new replay. */
     REPLAY_ENDED(409, "The replay has ended"),
+    /** Resume the consumer when the replay or the resend that {@code detail} names has ended. */
+    JOB_RUNNING(409, "A replay or a resend is still running"),
     /** Read the message again, and choose one of the actions that the response names. */
     MESSAGE_NOT_IN_STATE(409, "The message's state does not allow this action");
 

@@ -58,7 +58,8 @@ class CloudEventReaderTests {
                         null,
                         false,
                         null,
-                        null));
+                        null,
+                        false));
         assertThat(event.data()).asString().isEqualTo(Deliveries.DATA);
         assertThat(event.schemaVersion()).hasToString("1");
     }

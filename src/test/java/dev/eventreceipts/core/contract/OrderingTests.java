@@ -9,6 +9,7 @@ import dev.eventreceipts.core.schema.InvalidContractException;
 import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.fixtures.EventBuilder;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -116,10 +117,55 @@ class OrderingTests {
                 .hasValue("Help");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1 | {"k":"a"}   | a
+            9 | {"k":"a"}   | a
+            9 | {"k":7.0}   | 7
+            2 | {"new":"A"} | a
+            2 | {"new":"B"} |
+            9 | {"new":"A"} |
+            9 | {"k":{}}    |
+            """)
+    void keyOfARejectedEventIsReadWhereTheContractExpectsIt(int version, String data, @Nullable String key) {
+        ConsumerContract contract = ContractYamlTests.read("""
+                id: a
+                types: [a]
+                accepts: [{ version: 1 }, { version: 2, adapt: [{ field: k, pointer: /new, values: [{ from: A, to: a }] }] }]
+                reads: [{ field: k, type: string }, { field: absent, type: string }]
+                order: { key: k, mode: strict }
+                """);
+        ValidEvent event = new EventBuilder()
+                .json(JsonValues.parse(data))
+                .schemaVersion(JsonValues.parse("" + version))
+                .build();
+
+        assertThat(contract.findKeyIdOfRejected(event))
+                .isEqualTo(
+                        Optional.ofNullable(key).map(value -> contract.order().idOf("a", event, value)));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void scopeAllIsOnlyForModesThatSkipNothingAndTheDefaultIsNotStored(EventOrder mode) {
+        String yaml = "{ id: a, types: [a], deliver-to: b, order: { key: subject, mode: %s, scope: %s } }";
+        assertThat(ContractYamlTests.read(yaml.formatted(mode, "source")).toYaml())
+                .doesNotContain("scope");
+
+        if (mode == EventOrder.LATEST || mode == EventOrder.ONCE) {
+            assertThatExceptionOfType(InvalidContractException.class)
+                    .isThrownBy(() -> ContractYamlTests.read(yaml.formatted(mode, "all")))
+                    .withMessageContaining("scope cannot be all");
+        } else {
+            assertThat(ContractYamlTests.read(yaml.formatted(mode, "all")).toYaml())
+                    .contains("scope: all");
+        }
+    }
+
     private static String evaluate(String keys, String data, byte @Nullable [] recordKey) {
         JsonNode json = JsonValues.parse(data);
         var event = new ValidEvent(
-                "1", "urn:a", "a", null, null, null, null, Map.of(), null, json, null, false, recordKey, null);
+                "1", "urn:a", "a", null, null, null, null, Map.of(), null, json, null, false, recordKey, null, false);
         ConsumerContract contract = ContractYamlTests.read("{ id: a, types: [a], %s }".formatted(keys));
         Verdict verdict = contract.verdict(event);
         if (verdict instanceof Verdict.Rejected rejected) {

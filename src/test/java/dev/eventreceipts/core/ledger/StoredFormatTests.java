@@ -205,9 +205,9 @@ class StoredFormatTests {
     /** A migration that has landed never changes, not even in a comment. Append the checksum of a new one. */
     @Test
     void checksumsOfMigrationsAreUnchanged() {
-        pin(checksums("migration"), "[842450043]");
-        pin(checksums("postgresql"), "[-925131425]");
-        pin(checksums("h2"), "[-2082670334]");
+        pin(checksums("migration"), "[842450043, -2015187214]");
+        pin(checksums("postgresql"), "[-925131425, -539363254]");
+        pin(checksums("h2"), "[-2082670334, 2038813183]");
     }
 
     private void pin(@Nullable Object actual, String expected) {
@@ -258,7 +258,7 @@ class StoredFormatTests {
     private static String order(ValidEvent event, String order) {
         var verdict = (Verdict.Accepted) contract("reads: [{ field: revision, type: integer }]\norder: " + order)
                 .verdict(event);
-        return OutboxKeys.describeOrder(new MessageTable.NewMessage(UUID.randomUUID(), verdict, event, TIME));
+        return OutboxKeys.describeOrder(new MessageTable.NewMessage(UUID.randomUUID(), verdict, event, TIME, 0));
     }
 
     private static List<Integer> checksums(String folder) {

@@ -365,6 +365,21 @@ class ListenerRegistryTests {
         void listen() {}
     }
 
+    static class ScopeWithoutKey {
+        @WebhookListener(id = "a", from = "github", type = "a", keyScope = "all")
+        void listen() {}
+    }
+
+    static class UnknownScope {
+        @WebhookListener(id = "a", from = "github", type = "a", key = "id", keyScope = "any")
+        void listen() {}
+    }
+
+    static class LatestInAllSources {
+        @WebhookListener(id = "a", from = "github", type = "a", key = "id", keyScope = "all", order = EventOrder.LATEST)
+        void listen() {}
+    }
+
     static class UnknownKey {
         @WebhookListener(id = "a", from = "github", type = "a", key = "customerId")
         void listen(Invoice invoice) {}
@@ -474,6 +489,9 @@ class ListenerRegistryTests {
             Contradiction   | misconfigured: when has both /action=opened and /action=closed
             NoCondition     | when = "/livemode" must compare a JSON Pointer or an attribute with a value
             NoKey           | order and orderBy need a key
+            ScopeWithoutKey | keyScope needs a key
+            UnknownScope    | keyScope must be "source" or "all"
+            LatestInAllSources | keyScope cannot be all in the mode latest
             UnknownKey      | must be subject, the name of an extension, or one of the fields that the consumer reads
             UnknownCount    | orderBy must be one of the fields that the consumer reads: [id, amountPaid, number]
             StrictCount     | orderBy cannot be combined with strict

@@ -1,6 +1,7 @@
 package dev.eventreceipts.outbound.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.acme.ShopEvents.Paid;
@@ -109,6 +110,7 @@ class PlainJsonIntegrationTests {
                 NewRelease.class,
                 List.of("orders", "topic", "queue", "till"),
                 "topics.orders.producer=orders",
+                "topics.orders.ordered=false",
                 "topics.orders.group=accounting");
     }
 
@@ -127,6 +129,31 @@ class PlainJsonIntegrationTests {
         awaitEffect("orders-late");
         assertThat(list("/receipts?id=orders-early")).isEmpty();
         assertThat(effects()).containsOnlyOnce("orders-early", "orders-between", "orders-late");
+    }
+
+    @Test
+    void groupOfAKafkaListenerThatStaysIsRefused() {
+        assertThatThrownBy(() -> deploy(
+                                PostgresServer.newDatabase(),
+                                OldRelease.class,
+                                List.of("orders", "topic", "till"),
+                                "topics.orders.producer=orders",
+                                "topics.orders.group=accounting")
+                        .close())
+                .hasStackTraceContaining("reads the topic orders in the group accounting too");
+    }
+
+    @Test
+    void listenerWithoutAKeyIsRefusedUnlessTheTopicIsUnordered() {
+        assertThatThrownBy(() -> deploy(
+                                PostgresServer.newDatabase(),
+                                NewRelease.class,
+                                List.of("orders", "topic", "queue", "till"),
+                                "topics.orders.producer=orders",
+                                "topics.orders.group=other")
+                        .close())
+                .hasStackTraceContaining("add key = \"partitionkey\", order = EventOrder.STRICT")
+                .hasStackTraceContaining("set event-receipts.topics.orders.ordered=false");
     }
 
     @ParameterizedTest
@@ -201,6 +228,7 @@ class PlainJsonIntegrationTests {
                 "spring.kafka.consumer.properties.spring.json.trusted.packages=*",
                 "event-receipts.topics.topic.producer=topic",
                 "event-receipts.topics.topic.group=receiver",
+                "event-receipts.topics.topic.ordered=false",
                 "event-receipts.producers.queue.in-process=true",
                 "event-receipts.producers.till.in-process=true");
         Stream<String> definitions = defined.stream()

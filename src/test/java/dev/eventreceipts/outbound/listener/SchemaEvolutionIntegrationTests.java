@@ -161,8 +161,7 @@ class SchemaEvolutionIntegrationTests {
                         new Effect("last-v2", 20));
         for (Deployment instance : instances) {
             assertThat(listEventIds(instance, "/receipts")).containsExactlyInAnyOrderElementsOf(eventsWithEffect());
-            assertThat(listEventIds(instance, "/rejections?resolution=open"))
-                    .containsExactlyInAnyOrder("v3", "late-v1");
+            assertThat(listEventIds(instance, "/rejections?resolution=open")).isEmpty();
             assertThat(listRevisions(instance))
                     .containsExactly(
                             "added: FirstRelease.onVersion1",
@@ -263,6 +262,14 @@ class SchemaEvolutionIntegrationTests {
             assertThat(send(instance, "late-v1", VERSION_1)).isEqualTo(UNKNOWN_VERSION);
         }
         assertThat(send(older(), "last-v2", VERSION_2)).isEqualTo(RECORDED);
+        // Both rejected events hold the key until a person has decided.
+        assertThat(listEventIds(older(), "/rejections?resolution=open")).containsExactlyInAnyOrder("v3", "late-v1");
+        for (JsonNode rejection : list(older(), "/rejections?resolution=open")) {
+            assertThat(eventsWithEffect()).doesNotContain("last-v2");
+            older().operator()
+                    .postJson(
+                            "/rejections/" + rejection.at("/id").asString() + "/dismiss", "{\"reason\":\"obsolete\"}");
+        }
         awaitEffects("last-v2");
     }
 

@@ -1,0 +1,158 @@
+package dev.eventreceipts.core.rejection;
+
+import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.Pipeline;
+import dev.eventreceipts.support.database.SqlValues;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.stereotype.Component;
+
+/**
+ * The places of rejected events in strict order. A <em>place</em> is a time of arrival and an index among the events
+ * that arrived together, exactly as an outbox message has them. If the event's ordering key can be read, its open
+ * rejection also <em>holds</em> that key: the key's later messages wait until the rejection is closed.
+ */
+@Component
+public class PlaceTable {
+
+    /**
+     * A subquery for the id of the first rejection for which the message with the alias {@code m} must wait; null if
+     * there is none. An earlier build closes a rejection without ending its hold, so the resolution is checked too.
+     */
+    public static final String HOLDER_SQL = """
+            (select h.id from event_receipts_rejection h
+                where h.holds = m.ordering_key and (h.resolution = 'open') is true
+                    and (h.arrived_at, h.place) < (m.arrived_at, m.place)
+                order by h.holds, h.arrived_at, h.place limit 1)""";
+
+    /**
+     * Only the delivery that has created the row has its {@code first_seen_at}, so a retry gives no place to a
+     * rejection from an earlier build. The time is a subquery, because Citus does not accept it inside
+     * {@code coalesce}.
+     */
+    private static final String KEEP = """
+            update event_receipts_rejection set holds = :key, place = :index,
+                arrived_at = coalesce(cast(:arrivedAt as timestamp with time zone), (select current_timestamp))
+            where id = :id and (first_seen_at = :firstSeenAt and arrived_at is null) is true""";
+
+    private static final String SELECT =
+            "select id, consumer, type, holds, arrived_at, place from event_receipts_rejection ";
+
+    private final Database database;
+    private final JdbcTemplate jdbc;
+
+    /**
+     * The place that a new rejection gets.
+     *
+     * @param key the id of the ordering key to hold; null if the key cannot be read
+     * @param arrivedAt null for the time of the transaction, which is also the arrival of its messages
+     */
+    public record NewPlace(@Nullable UUID key, @Nullable Instant arrivedAt, int index) {}
+
+    /** @param key null unless the rejection holds it */
+    public record Place(
+            UUID rejection,
+            String consumer,
+            String type,
+            @Nullable UUID key,
+            Instant arrivedAt,
+            int index) {}
+
+    /** Is told about the open rejections that are about to be closed or deleted, in the same transaction. */
+    public interface Listener {
+
+        void beforeClosing(List<UUID> rejections);
+    }
+
+    PlaceTable(Database database) {
+        this.database = database;
+        this.jdbc = database.shared().jdbc();
+    }
+
+    /** Queues the statement that stores the place of a rejection that this transaction has written, if any. */
+    static void keep(Pipeline pipeline, NewRejection rejection) {
+        NewPlace place = rejection.place();
+        if (place == null) {
+            return;
+        }
+        Map<String, @Nullable Object> parameters = new HashMap<>();
+        parameters.put("id", rejection.id());
+        parameters.put("firstSeenAt", SqlValues.timestamp(rejection.firstSeenAt()));
+        parameters.put("key", place.key);
+        parameters.put("index", place.index);
+        parameters.put("arrivedAt", place.arrivedAt == null ? null : SqlValues.timestamp(place.arrivedAt));
+        pipeline.update(KEEP, parameters);
+    }
+
+    /**
+     * Locks those of the rejections that hold a key, and returns their places. All writers lock a rejection before its
+     * key's messages.
+     */
+    public List<Place> lockHolding(List<UUID> rejections) {
+        String condition = "where id = any(?) and (resolution = 'open' and holds is not null) is true";
+        return rejections.isEmpty()
+                ? List.of()
+                : jdbc.query(
+                        SELECT + condition + " order by id for update", PlaceTable::toPlace, SqlValues.ids(rejections));
+    }
+
+    /** The places of those of the rejections that are open and have one, the earliest first. */
+    public List<Place> findOpen(List<UUID> rejections) {
+        String condition = "where id = any(?) and (resolution = 'open' and place is not null) is true";
+        return jdbc.query(
+                SELECT + condition + " order by arrived_at, place", PlaceTable::toPlace, SqlValues.ids(rejections));
+    }
+
+    /** Like {@link #findOpen}, for all rejections of these events; see {@link RejectionStore#findIdsOfEvents}. */
+    public List<Place> findOfEvents(List<UUID> events) {
+        return events.isEmpty() ? List.of() : findOpen(RejectionStore.findIdsOfEvents(database, events));
+    }
+
+    /** Pages through the rejections that hold a key. If {@code last} is null, it returns the first page. */
+    public List<Place> findHoldingAfter(@Nullable Place last, int limit) {
+        UUID key = last == null ? new UUID(0, 0) : Objects.requireNonNull(last.key);
+        return jdbc.query(
+                SELECT
+                        + "where holds >= ? and (holds, arrived_at, place) > (?, ?, ?) order by holds, arrived_at, place limit ?",
+                PlaceTable::toPlace,
+                key,
+                key,
+                SqlValues.timestamp(last == null ? Instant.EPOCH : last.arrivedAt),
+                last == null ? 0 : last.index,
+                limit);
+    }
+
+    /** Removes the places and the holds of rejections, because a message of their event has taken the first of them. */
+    public void giveUp(List<Place> places) {
+        jdbc.update(
+                "update event_receipts_rejection set holds = null, place = null where id = any(?)",
+                SqlValues.ids(places.stream().map(Place::rejection).toList()));
+    }
+
+    /** Whether one of the last 1,000 rejections that were closed since this time had a place with this consumer. */
+    public boolean wasClosedSince(String consumer, Instant time) {
+        String select = """
+                select 1 from (select consumer, arrived_at from event_receipts_rejection
+                    where closed_at > ? order by closed_at desc limit 1000) closed
+                where consumer = ? and arrived_at is not null limit 1""";
+        return !jdbc.queryForList(select, SqlValues.timestamp(time), consumer).isEmpty();
+    }
+
+    private static Place toPlace(ResultSet row, int number) throws SQLException {
+        return new Place(
+                row.getObject("id", UUID.class),
+                row.getString("consumer"),
+                row.getString("type"),
+                row.getObject("holds", UUID.class),
+                SqlValues.readInstant(row, "arrived_at"),
+                row.getInt("place"));
+    }
+}

@@ -1,0 +1,1 @@
+create index event_receipts_rejection_by_hold on event_receipts_rejection (holds, arrived_at, place);

@@ -1,0 +1,376 @@
+package dev.eventreceipts.outbound.outbox;
+
+import static dev.eventreceipts.outbound.outbox.Parcels.CONSUMER;
+import static dev.eventreceipts.outbound.outbox.Parcels.stepsOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.eventreceipts.fixtures.OnH2;
+import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.operations.replay.RejectionResolver;
+import dev.eventreceipts.outbound.outbox.Parcels.Step;
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** In strict order, a rejected event holds its key and keeps its place. The consumer is a contract file with a URL. */
+class HeldKeyIntegrationTests {
+
+    @Nested
+    class OnPostgresTests extends Cases {
+
+        @Override
+        String newDatabase() {
+            return PostgresServer.newDatabase();
+        }
+    }
+
+    @Nested
+    @Tag("h2")
+    class OnH2Tests extends Cases {
+
+        @Override
+        String newDatabase() {
+            return OnH2.Database.newDatabase();
+        }
+    }
+
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    abstract static class Cases {
+
+        private Parcels parcels;
+        private RunningReceiver receiver;
+        private ReceiverClient client;
+        private JdbcTemplate jdbc;
+        private String parcel;
+
+        abstract String newDatabase();
+
+        @BeforeAll
+        void start() throws IOException {
+            parcels = new Parcels();
+            parcels.accept("1");
+            parcels.contracts.write(
+                    "archive", "{ id: archive, types: [step], versions: ['*'], when: [/status!=lost] }");
+            receiver = parcels.start(newDatabase());
+            client = receiver.client();
+            jdbc = receiver.bean(JdbcTemplate.class);
+        }
+
+        @AfterAll
+        void stop() {
+            receiver.close();
+            parcels.close();
+        }
+
+        @BeforeEach
+        void beginWithVersion1() {
+            parcel = "p" + UUID.randomUUID();
+            parcels.accept("1", receiver);
+            client.get("/rejections?resolution=open")
+                    .items()
+                    .forEach(open -> Parcels.decide(client, open.path("id").asString(), "dismiss"));
+            await().until(() -> jdbc.queryForList("select 1 from event_receipts_outbox where state <> 'confirmed'")
+                    .isEmpty());
+        }
+
+        @ParameterizedTest
+        @ValueSource(booleans = {true, false})
+        void replayedEventRunsInItsPlace(boolean isBatch) {
+            pause("pause"); // The first step is still waiting when the second gets its place.
+            List<Step> steps = stepsOf(parcel, 4, 2);
+            if (isBatch) {
+                Parcels.sendBatch(client, steps);
+            } else {
+                steps.forEach(this::send);
+            }
+            parcels.accept("1, 2", receiver);
+
+            assertThat(decide(steps.get(1), "replay").status()).isEqualTo(201);
+            pause("resume");
+
+            awaitEffects("1 2 3 4");
+        }
+
+        @Test
+        void retryOfTheProducerRunsInItsPlace() {
+            Step rejected = sendUntilHeld();
+            parcels.accept("1, 2", receiver);
+
+            assertThat(send(rejected).status()).isEqualTo(201);
+
+            resolveAndAwait("1 2 3");
+        }
+
+        @Test
+        void correctionInTheSameBatchRunsInItsPlace() {
+            Parcels.sendBatch(client, List.of(step(1, 2), step(2, 1), step(1, 1)));
+
+            resolveAndAwait("1 2");
+        }
+
+        @Test
+        void correctionKeepsItsPlaceIfTheRejectionIsDismissedFirst() {
+            Step rejected = sendUntilHeld();
+            String rejection = Parcels.findRejections(client, rejected).getFirst();
+
+            send(step(2, 1));
+            Parcels.decide(client, rejection, "dismiss");
+
+            awaitEffects("1 2 3");
+        }
+
+        @Test
+        void correctionRunsAlthoughItsRejectedVersionComesAgain() {
+            List.of(step(1, 2), step(2, 1), step(1, 1), step(1, 2), step(3, 1)).forEach(this::send);
+
+            resolveAndAwait("1 2 3");
+        }
+
+        @Test
+        void eventThatWasRejectedTwiceRunsInItsFirstPlace() {
+            pause("pause");
+            send(step(1, 2));
+            send(step(2, 1));
+            send(step(1, 3));
+            send(step(1, 1));
+
+            await().until(() -> {
+                receiver.runTasksOf(RejectionResolver.class);
+                return Parcels.findRejections(client, step(1, 1)).isEmpty();
+            });
+            pause("resume");
+
+            awaitEffects("1 2");
+        }
+
+        @Test
+        void dismissalReleasesTheKeyAndARetryDoesNotHoldItAgain() {
+            Step rejected = sendUntilHeld();
+
+            decide(rejected, "dismiss");
+            awaitEffects("1 3");
+            assertThat(send(rejected).status()).isEqualTo(422);
+            send(step(4, 1));
+            awaitEffects("1 3 4");
+
+            parcels.accept("1, 2", receiver);
+            decide(rejected, "replay");
+            awaitEffects("1 3 4 2!");
+        }
+
+        @Test
+        void erasureReleasesTheKey() {
+            Step rejected = sendUntilHeld();
+
+            String erasure = "{\"source\": \"%s\", \"id\": \"%s\", \"reason\": \"test\"}";
+            assertThat(client.postJson("/erasures", erasure.formatted(Parcels.SOURCE, rejected.id()))
+                            .status())
+                    .isLessThan(300);
+
+            awaitEffects("1 3");
+        }
+
+        @Test
+        void keyGoesOnIfAnEarlierBuildClosesTheRejection() {
+            Step rejected = sendUntilHeld();
+
+            jdbc.update(
+                    "update event_receipts_rejection set resolution = 'dismissed' where event_id = ?", rejected.id());
+
+            awaitEffects("1 3");
+        }
+
+        @Test
+        void unreadableKeyInvalidEventAndConflictHoldNothing() {
+            send(step(1, 1));
+            assertThat(send(step(2, 2).withData("\"code\": \"" + parcel + "\"")).status())
+                    .isEqualTo(422);
+            assertThat(send(step(3, 1).from("not a URI")).status()).isEqualTo(400);
+            assertThat(send(step(1, 1).withData("\"parcel\": \"" + parcel + "\", \"status\": \"other\""))
+                            .status())
+                    .isEqualTo(409);
+            assertThat(send(step(1, 2)).status()).isIn(409, 422);
+
+            send(step(4, 1));
+
+            awaitEffects("1 4");
+        }
+
+        @Test
+        void rejectionOfAnEarlierBuildHoldsNothingEvenAfterARetry() {
+            send(step(1, 2));
+            jdbc.update("update event_receipts_rejection set holds = null, arrived_at = null, place = null");
+
+            send(step(1, 2));
+            send(step(2, 1));
+
+            awaitEffects("2");
+        }
+
+        @Test
+        void rejectionThatABackfillCreatesHoldsItsKey() {
+            parcels.contracts.write(CONSUMER, "{ id: tracking, types: [other] }");
+            Parcels.reload(receiver);
+            String from = receiver.bean(MessageRepository.class).now().toString();
+            stepsOf(parcel, 3, 2).forEach(this::send);
+            parcels.accept("1", receiver);
+
+            client.postJson("/replays", "{\"events\": {\"consumer\": \"tracking\", \"from\": \"%s\"}}".formatted(from));
+
+            awaitHeld();
+            parcels.accept("1, 2", receiver);
+            decide(step(2, 2), "replay");
+            awaitEffects("1 2 3");
+        }
+
+        @Test
+        void operatorsSeeTheRejectionAndNoSecondIncident() {
+            String rejection = Parcels.findRejections(client, sendUntilHeld()).getFirst();
+            String link = "/console/rejections/" + rejection;
+            jdbc.update(
+                    "update event_receipts_outbox set changed_at = changed_at - interval '5' minute where state = 'waiting'");
+            jdbc.update("update event_receipts_rejection set closed_at = closed_at - interval '5' minute");
+            jdbc.update("delete from event_receipts_pause");
+
+            var incidents = Parcels.findIncidents(receiver).stream()
+                    .filter(incident -> !incident.path("kind").asString().equals("events-missing"))
+                    .toList();
+
+            assertThat(incidents).singleElement().satisfies(incident -> {
+                assertThat(incident.path("detail").asString()).contains("Later events of the same key wait", rejection);
+                assertThat(client.get("/console/incidents/"
+                                        + incident.path("id").asString())
+                                .text())
+                        .contains(link);
+            });
+            Response backlog = client.get("/backlogs");
+            assertThat(backlog.at("/items/0/blockedKeys/0/key")).isEqualTo(parcel);
+            assertThat(backlog.at("/items/0/blockedKeys/0/rejection")).isEqualTo(rejection);
+            assertThat(client.get("/console/consumer?id=" + CONSUMER).text()).contains(link);
+            assertThat(client.get("/console/receipts/" + backlog.at("/items/0/blockedKeys/0/head/id"))
+                            .text())
+                    .contains(link);
+        }
+
+        @Test
+        void resumeIsRefusedWhileAPeriodIsReplayed() {
+            stepsOf(parcel, 30, 0).forEach(this::send);
+            pause("pause");
+            String replay = client.postJson(
+                            "/replays",
+                            "{\"events\": {\"consumer\": \"tracking\", \"source\": \"urn:carrier\", \"from\": \"%s\"}, \"rate\": 1}"
+                                    .formatted(receiver.bean(MessageRepository.class)
+                                            .now()
+                                            .minusSeconds(1)))
+                    .at("/id");
+
+            Response refusal = client.postJson("/consumers/tracking/resume", "{}");
+
+            assertThat(refusal.line()).isEqualTo("409  job-running");
+            assertThat(refusal.at("/detail")).contains("/replays/" + replay);
+            jdbc.update(
+                    "update event_receipts_job set state = 'CANCELLED', ended_at = current_timestamp where state = 'RUNNING'");
+            pause("resume");
+        }
+
+        @Test
+        void resumeIsRefusedWhileEventsAreResent() {
+            send(step(1, 1));
+            awaitEffects("1");
+            await().until(() -> client.get("/backlogs").items().isEmpty());
+            pause("pause");
+            String resend = "/messages/resend?consumer=tracking&source=urn:carrier&id="
+                    + step(1, 1).id();
+            assertThat(client.postJson(resend, "{\"reason\": \"test\", \"processAgain\": true}")
+                            .status())
+                    .isEqualTo(200);
+            String ofResend = " where kind = 'decision'";
+            jdbc.update(
+                    "update event_receipts_job set state = 'RUNNING', next_step_at = next_step_at + interval '1' hour"
+                            + ofResend);
+
+            Response refusal = client.postJson("/consumers/tracking/resume", "{}");
+
+            assertThat(refusal.status()).isEqualTo(409);
+            assertThat(refusal.at("/detail"))
+                    .contains(jdbc.queryForObject("select id from event_receipts_job" + ofResend, String.class));
+            jdbc.update("delete from event_receipts_job" + ofResend);
+            pause("resume");
+            awaitEffects("1 1");
+        }
+
+        @Test
+        void keyWithTheScopeAllSpansSources() {
+            parcels.declare(CONSUMER, "1", "mode: strict, scope: all");
+            Parcels.reload(receiver);
+            send(step(1, 1));
+            send(step(2, 2).from("urn:depot"));
+            send(step(3, 1));
+            awaitHeld();
+
+            send(step(2, 1).from("urn:depot"));
+
+            resolveAndAwait("1 2 3");
+        }
+
+        /** Sends three steps, of which the second is rejected and returned. Another parcel goes on meanwhile. */
+        private Step sendUntilHeld() {
+            stepsOf(parcel, 3, 2).forEach(this::send);
+            awaitHeld();
+            send(new Step("other" + parcel, 1, 1));
+            await().until(() -> parcels.effectsOf("other" + parcel).equals("1"));
+            return step(2, 2);
+        }
+
+        /** Waits until the first step has run, and the key has been checked again without a result. */
+        private void awaitHeld() {
+            String later =
+                    "select 1 from event_receipts_outbox where state = 'waiting' and check_at > current_timestamp";
+            await().until(() -> parcels.effectsOf(parcel).length() > 1
+                    || (parcels.effectsOf(parcel).equals("1")
+                            && !jdbc.queryForList(later).isEmpty()));
+            assertThat(parcels.effectsOf(parcel)).isEqualTo("1");
+        }
+
+        private void resolveAndAwait(String expected) {
+            receiver.runTasksOf(RejectionResolver.class);
+            awaitEffects(expected);
+        }
+
+        private void awaitEffects(String expected) {
+            await().until(() -> parcels.effectsOf(parcel).length() >= expected.length());
+            assertThat(parcels.effectsOf(parcel)).isEqualTo(expected);
+        }
+
+        private Step step(int number, int version) {
+            return new Step(parcel, number, version);
+        }
+
+        private Response send(Step step) {
+            return Parcels.send(client, step);
+        }
+
+        private Response decide(Step step, String action) {
+            return Parcels.decide(client, Parcels.findRejections(client, step).getFirst(), action);
+        }
+
+        private void pause(String action) {
+            assertThat(client.postJson("/consumers/tracking/" + action, "{}").status())
+                    .isEqualTo(200);
+        }
+    }
+}
