@@ -5,18 +5,25 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.schema.InvalidContractException;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.springframework.stereotype.Component;
 
 /**
- * Demands a higher result version for a {@link BusinessKeyChange}, so that nobody makes one by accident. Startup, a
- * reload of the files and {@code POST /contracts/check} all ask this class.
+ * Demands a higher result version for a {@link BusinessKeyChange}, so that nobody makes one by accident, and refuses a
+ * field of the key that keeps its name but reads another place. Startup, a reload of the files and {@code POST
+ * /contracts/check} all ask this class.
  */
 @Component
 class BusinessKeyCheck implements LocalContractRegistry.HistoryCheck {
 
     private static final String PROBLEM = "%s %s, so a copy of an earlier event would be delivered again."
             + " Undo the change or, if it is intended, write %s.";
+
+    private static final String MOVED =
+            "%s reads %s of its business key from another place, so an event could be skipped"
+                    + " as the copy of an unrelated one. If the value has only moved, name both places, with %s. If it is another"
+                    + " value, give the field a new name, and write %s.";
 
     private final RevisionTable revisions;
 
@@ -44,16 +51,25 @@ class BusinessKeyCheck implements LocalContractRegistry.HistoryCheck {
         if (history.findFirstWithHash(declaration.hash()).isPresent()) {
             return Optional.empty();
         }
-        ConsumerContract contract = declaration.contract();
         // An ended consumer counts too, because its receipts are still there when its id is declared again.
-        return history.findLastContract()
-                .flatMap(this::read)
-                .filter(last -> contract.resultVersion() <= last.resultVersion())
-                .flatMap(last -> BusinessKeyChange.find(last, contract)
-                        .map(change -> PROBLEM.formatted(
-                                contract.id(),
-                                change,
-                                Declaration.formatResultVersion(last.resultVersion() + 1L, declaration.isListener()))));
+        return history.findLastContract().flatMap(this::read).flatMap(last -> findProblem(declaration, last, history));
+    }
+
+    private Optional<String> findProblem(Declaration declaration, ConsumerContract last, History history) {
+        ConsumerContract contract = declaration.contract();
+        String nextVersion = Declaration.formatResultVersion(last.resultVersion() + 1L, declaration.isListener());
+        String bothPlaces = declaration.isListener() ? "@At({\"<new>\", \"<old>\"})" : "pointer and other-pointers";
+        // The stored keys outlive a revision with another key or mode.
+        return history.revisions().reversed().stream()
+                .filter(revision -> contract.skipsCopies() && !revision.isEnd())
+                .flatMap(revision -> read(revision).stream())
+                .filter(earlier -> Objects.equals(earlier.order(), contract.order()))
+                .findFirst()
+                .flatMap(earlier -> BusinessKeyChange.findMovedField(earlier, contract))
+                .map(field -> MOVED.formatted(contract.id(), field, bothPlaces, nextVersion))
+                .or(() -> BusinessKeyChange.find(last, contract)
+                        .filter(_ -> contract.resultVersion() <= last.resultVersion())
+                        .map(change -> PROBLEM.formatted(contract.id(), change, nextVersion)));
     }
 
     private Optional<ConsumerContract> read(Revision revision) {

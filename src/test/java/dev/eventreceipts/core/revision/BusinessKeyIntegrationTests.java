@@ -12,6 +12,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A reload and the check apply one rule to contract files. */
 class BusinessKeyIntegrationTests {
@@ -56,6 +58,38 @@ class BusinessKeyIntegrationTests {
             assertThat(contracts.findDeclaration("payments").orElseThrow().text())
                     .isEqualTo(allowed);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            moved   | invoice | /order, other-pointers: [/invoice] | 1
+            renamed | order   | /order                             | 2
+            """)
+    void fieldThatReadsAnotherPlaceIsRefusedUntilOneOfTheFixesIsTaken(
+            String id, String name, String places, int version) {
+        String yaml = "{ id: %s, types: [%<s], deliver-to: books, reads: [{ field: %s, type: string, pointer: %s }],"
+                + " order: { key: %2$s, mode: once }, result-version: %d }";
+        deploy(id, yaml.formatted(id, "invoice", "/invoice", 1));
+
+        deploy(id, yaml.formatted(id, "invoice", "/order", 2));
+        assertThat(contracts.problem().orElseThrow())
+                .contains("from another place", "other-pointers", "a new name", "result-version: 2");
+
+        deploy(id, yaml.formatted(id, name, places, version));
+        assertThat(contracts.problem()).isEmpty();
+    }
+
+    @Test
+    void fieldThatReadsAnotherPlaceIsRefusedAfterADetourThroughAnotherMode() {
+        String yaml =
+                "{ id: detour, types: [detour], deliver-to: books, reads: [{ field: k, type: string, pointer: %s }],"
+                        + " order: { key: k, mode: %s }, result-version: %d }";
+        deploy("detour", yaml.formatted("/k", "once", 1));
+        deploy("detour", yaml.formatted("/k", "strict", 2));
+
+        deploy("detour", yaml.formatted("/z", "once", 3));
+
+        assertThat(contracts.problem().orElseThrow()).contains("from another place");
     }
 
     @Test
