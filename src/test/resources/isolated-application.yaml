@@ -10,7 +10,7 @@ event-receipts:
       secrets: "${UNSET_SECRET}"
       redelivery: { url: "${real.url}/orgs/acme/hooks/7", token: "${UNSET_TOKEN}" }
   topics:
-    bookings: { producer: shop }
+    bookings: { producer: shop, group: isolated, ordered: false }
   targets:
     billing: { url: "${real.url}/billing", idempotent: true }
     chat: { url: "${real.url}/chat", idempotent: true }

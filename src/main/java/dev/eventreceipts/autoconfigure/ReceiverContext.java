@@ -4,6 +4,7 @@ import dev.eventreceipts.core.trace.EventSpan;
 import dev.eventreceipts.inbound.delivery.InProcessDeliveryService;
 import dev.eventreceipts.support.host.BackgroundThread;
 import dev.eventreceipts.support.host.Host;
+import dev.eventreceipts.support.host.HostCheck;
 import dev.eventreceipts.support.host.HostProperties;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -202,6 +203,7 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
 
     @Override
     public void start() {
+        context.getBeanProvider(HostCheck.class).forEach(HostCheck::checkHost);
         // Makes the receiver stop before all other lifecycle beans, because handlers may need any of them. Within the
         // last phase, only a dependency gives Spring that order.
         for (String other : hostBeans.getBeanNamesForType(Lifecycle.class, false, false)) {

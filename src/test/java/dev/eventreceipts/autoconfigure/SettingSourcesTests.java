@@ -145,7 +145,7 @@ class SettingSourcesTests {
                 .forEach(source -> environment.getPropertySources().remove(source.getName()));
         addYaml("event-receipts.topics:\n  orders: " + nothing);
 
-        assertThat(properties().topics().values()).containsExactly(new Topic("orders", null, null, null));
+        assertThat(properties().topics().values()).containsExactly(new Topic("orders", null, null, null, true));
     }
 
     @ParameterizedTest

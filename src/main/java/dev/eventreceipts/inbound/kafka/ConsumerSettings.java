@@ -11,8 +11,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.kafka.core.ConsumerFactory;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.core.MicrometerConsumerListener;
@@ -26,11 +24,6 @@ final class ConsumerSettings {
      * 50 MB would exhaust a small heap.
      */
     private static final int MAX_BYTES_PER_FETCH = 4 << 20;
-
-    /** The default {@code spring.application.name} of the standalone program. */
-    private static final String PROGRAM_NAME = "event-receipts";
-
-    private static final Logger log = LoggerFactory.getLogger(ConsumerSettings.class);
 
     private final Host host;
     private final Map<String, Object> common = new HashMap<>();
@@ -69,25 +62,31 @@ final class ConsumerSettings {
     /**
      * The name of the consumer group. Each {@link Shard} has its own group, so that no partition can move to another
      * database.
+     *
+     * @param key the topic's key in the settings
      */
-    String groupOf(Topic topic) {
-        String application = host.context().getEnvironment().getProperty("spring.application.name");
-        String group = Stream.of(topic.group(), Objects.toString(common.get("group.id"), null), application)
-                .filter(StringUtils::hasText)
-                .findFirst()
-                .orElseThrow(() -> new InvalidSetupException(
-                        "The topic " + topic.name() + " has no consumer group.",
-                        "Set its group under event-receipts.topics, or spring.kafka.consumer.group-id, or"
-                                + " spring.application.name. No other application may use the same name."));
-        if (topic.group() == null && group.equals(PROGRAM_NAME)) {
-            log.warn(
-                    "Set the group of the topic {}. Its default, {}, is the same in every receiver, and two receivers"
-                            + " in one group each get only a part of the events",
-                    topic.name(),
-                    group);
+    String groupOf(String key, Topic topic) {
+        String group = topic.group();
+        if (group == null) {
+            throw missingGroup(key, topic);
         }
         Shard shard = topic.parseShard();
         return shard == null ? group : group + "-shard-" + shard.number() + "-of-" + shard.count();
+    }
+
+    /** Names the group that earlier builds used by default, because a new group would read the topic again. */
+    private InvalidSetupException missingGroup(String key, Topic topic) {
+        String setting = Topic.nameSetting(key, "group");
+        String application = host.context().getEnvironment().getProperty("spring.application.name");
+        String keep = Stream.of(Objects.toString(common.get("group.id"), null), application)
+                .filter(StringUtils::hasText)
+                .findFirst()
+                .map(group -> " If an earlier build has read this topic, keep its offsets with %s=%s"
+                        .formatted(setting, group))
+                .orElse("");
+        return new InvalidSetupException(
+                "The topic " + topic.name() + " has no consumer group.",
+                "Set %s to a name that no other consumer of this topic uses.%s".formatted(setting, keep));
     }
 
     ConsumerFactory<byte[], byte[]> createConsumerFactory(Topic topic, String group) {

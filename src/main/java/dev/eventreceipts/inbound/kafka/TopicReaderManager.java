@@ -15,6 +15,7 @@ import dev.eventreceipts.support.host.TestIsolation;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,8 +62,9 @@ class TopicReaderManager implements SmartLifecycle {
         this.instances = instances;
         this.clock = clock;
         this.scheduler = scheduler;
-        for (Topic topic : properties.topics().values()) {
-            String group = settings.groupOf(topic);
+        for (Map.Entry<String, Topic> entry : properties.topics().entrySet()) {
+            Topic topic = entry.getValue();
+            String group = settings.groupOf(entry.getKey(), topic);
             var guard = new ShardGuard(topic, group, database);
             guard.requireUnchangedSetting();
             var consumers = settings.createConsumerFactory(topic, group);

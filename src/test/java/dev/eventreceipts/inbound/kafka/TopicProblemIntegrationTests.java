@@ -368,15 +368,14 @@ class TopicProblemIntegrationTests {
 
     @ParameterizedTest
     @CsvSource({
-        "topics.grouped.group=own, spring.kafka.consumer.group-id=ignored, own",
-        "topics.grouped.name=grouped, spring.kafka.consumer.group-id=boot, boot",
-        "topics.grouped.name=grouped, spring.kafka.consumer.auto-offset-reset=latest, warehouse",
-        "topics.grouped.shard=2/2, spring.kafka.consumer.auto-offset-reset=earliest, warehouse-shard-2-of-2"
+        "own, spring.kafka.consumer.group-id=ignored, own",
+        "late, spring.kafka.consumer.auto-offset-reset=latest, late",
+        "warehouse, topics.grouped.shard=2/2, warehouse-shard-2-of-2"
     })
-    void groupIsTheTopicsOrSpringKafkasOrTheApplicationsName(String topic, String setting, String group) {
+    void groupIsTheTopicsWithItsShard(String configured, String setting, String group) {
         String old = send("grouped", 1);
         try (RunningReceiver receiver =
-                start(OnH2.Database.newDatabase(), topic, setting, "spring.application.name=warehouse")) {
+                start(OnH2.Database.newDatabase(), "topics.grouped.group=" + configured, setting)) {
             await().until(() -> !committed(group).isEmpty());
             String next = send("grouped", 1);
 
@@ -388,13 +387,15 @@ class TopicProblemIntegrationTests {
     @ParameterizedTest
     @CsvSource({
         "topics.whole.name=whole, spring.application.name=, has no consumer group",
-        "topics.whole.shard=1/2, spring.kafka.consumer.properties.group.protocol=consumer, group.protocol=classic",
-        "topics.whole.name=whole, spring.kafka.consumer.properties.auto.offset.reset=by_duration:PT1H, must be earliest",
+        "topics.whole.shard=1/2, spring.kafka.consumer.group-id=boot, offsets with event-receipts.topics.whole.group=boot",
+        "topics.other.name=whole, spring.application.name=warehouse, offsets with event-receipts.topics.other.group=warehouse",
+        "topics.whole.shard=1/2 topics.whole.group=a, spring.kafka.consumer.properties.group.protocol=consumer, group.protocol=classic",
+        "topics.whole.group=a, spring.kafka.consumer.properties.auto.offset.reset=by_duration:PT1H, must be earliest",
         "topics.whole.name=whole, topics.other.name=whole, names the topic whole twice"
     })
     void settingThatCannotBeObeyedFailsStartup(String topic, String setting, String message) {
-        assertThatThrownBy(
-                        () -> start(OnH2.Database.newDatabase(), topic, setting).close())
+        assertThatThrownBy(() -> start(OnH2.Database.newDatabase(), (topic + " " + setting).split(" "))
+                        .close())
                 .hasStackTraceContaining(message);
     }
 
@@ -418,10 +419,12 @@ class TopicProblemIntegrationTests {
             await().until(() -> !committed("first-shard-1-of-2").isEmpty());
         }
 
-        assertThatThrownBy(() -> start(database, "topics.whole.shard=1/2").close())
+        assertThatThrownBy(() -> start(database, "topics.whole.group=first", "topics.whole.shard=1/2")
+                        .close())
                 .hasStackTraceContaining(
                         "the topic whole without a shard, but is now configured to read it as shard 1/2");
-        assertThatThrownBy(() -> start(database, "topics.grouped.shard=2/2").close())
+        assertThatThrownBy(() -> start(database, "topics.grouped.group=first", "topics.grouped.shard=2/2")
+                        .close())
                 .hasStackTraceContaining("as shard 1/2, but is now configured to read it as shard 2/2");
         assertThatThrownBy(() -> start(database, "topics.grouped.group=first").close())
                 .hasStackTraceContaining("as shard 1/2, but is now configured to read it without a shard");
@@ -472,7 +475,8 @@ class TopicProblemIntegrationTests {
 
     @Test
     void topicWithFewerPartitionsThanShardsIsNotRead() {
-        try (RunningReceiver receiver = start(OnH2.Database.newDatabase(), "topics.small.shard=1/3")) {
+        try (RunningReceiver receiver =
+                start(OnH2.Database.newDatabase(), "topics.small.group=small", "topics.small.shard=1/3")) {
             awaitChecked(receiver, () -> incidents(receiver).size() == 1);
 
             assertThat(summarize(incidents(receiver).get(0))).contains("fewer partitions (2) than shards (3)");
