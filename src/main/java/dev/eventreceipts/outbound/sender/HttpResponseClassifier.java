@@ -7,6 +7,7 @@ import dev.eventreceipts.outbound.outbox.Backoff;
 import dev.eventreceipts.outbound.outbox.ResultCode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.hc.client5.http.utils.DateUtils;
@@ -21,9 +22,9 @@ final class HttpResponseClassifier {
 
     /**
      * These statuses mean that the target has not processed the message, so it is retried. A proxy answers 404 while a
-     * deployment changes its routes.
+     * deployment changes its routes, and a target answers 401 or 403 while its key is being changed.
      */
-    private static final Set<Integer> NOT_PROCESSED_STATUSES = Set.of(404, 407, 425, 429);
+    private static final Set<Integer> NOT_PROCESSED_STATUSES = Set.of(401, 403, 404, 407, 425, 429);
 
     /**
      * Like a 5xx, these leave the outcome unknown: servers answer 408 when their own code was slow, and 409 to a retry
@@ -33,9 +34,6 @@ final class HttpResponseClassifier {
 
     /** These statuses are about the target or the way to it, not about one event. */
     private static final Set<Integer> UNAVAILABLE_STATUSES = Set.of(407, 429, 502, 503, 504);
-
-    /** With these statuses, webhook handlers reject a signature. */
-    private static final Set<Integer> SIGNATURE_STATUSES = Set.of(400, 401, 403);
 
     private HttpResponseClassifier() {}
 
@@ -73,7 +71,7 @@ final class HttpResponseClassifier {
      * its secret is being rotated, and relies on a retry.
      */
     static AttemptResult retryRejectedSignature(AttemptResult result) {
-        return SIGNATURE_STATUSES.contains(result.status()) ? result.withOutcome(Outcome.NOT_PROCESSED) : result;
+        return Objects.equals(result.status(), 400) ? result.withOutcome(Outcome.NOT_PROCESSED) : result;
     }
 
     /** The header has seconds or a date (RFC 9110 section 10.2.3). Returns seconds, and 0 if the value is invalid. */

@@ -21,6 +21,8 @@ class HttpResponseClassifierTests {
         "299, confirmed, confirmed",
         "302, failed, failed",
         "400, failed, failed",
+        "401, pending, pending",
+        "403, pending, pending",
         "404, pending, pending",
         "407, pending, pending",
         "408, pending, uncertain",
