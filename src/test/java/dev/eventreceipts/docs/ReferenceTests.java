@@ -138,7 +138,9 @@ class ReferenceTests {
                 | Limit | Beyond it |
                 |---|---|
                 | The receipts of all deliveries in progress use a quarter of the heap. | `POST /events` and its check get 503 after two seconds. Webhooks, Kafka and `receive` wait for up to two minutes. |
-                | A CloudEvent has 100,000 JSON names, values and brackets, and a batch 1,048,576. | The delivery gets 400, and is stored as `malformed-event`. |
+                | A CloudEvent or a batch has 1,048,576 JSON names, values and brackets, which no body of 1 MiB exceeds. | The delivery gets 400, and is stored as `malformed-event`. |
+                | Data without a media type has 100,000 of them. | It does not count as JSON. |
+                | The values of one body are estimated to fit into a third of the heap. | The request gets 413. |
                 | A commit has about 1,000 receipts, or up to 4 MB of projections and rejected inputs. | A request is committed in slices, in order. After a 503, send all of it again: the committed part is a duplicate. |
                 | A response lists 8 MB of receipts and violations. | Each further event has its state, its first violation, and the number of receipts that are `omitted`. |
                 | In a replay, the receipts of one rejected input for several consumers use an eighth of the heap. | The rejection stays open with `event-too-large`. Replay its events for one consumer at a time, and dismiss it. |

@@ -88,7 +88,7 @@ public final class CloudEventReader {
         if (isBinary) {
             return List.of();
         }
-        List<BatchItem> batch = StrictJson.parseBatch(delivery.body(), CloudEventReader::readArray);
+        List<BatchItem> batch = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readArray);
         if (batch == null) {
             return List.of();
         }
@@ -186,9 +186,9 @@ public final class CloudEventReader {
     }
 
     private ReadResult readBatchedMode(Delivery delivery) {
-        List<BatchItem> events = StrictJson.parseBatch(delivery.body(), CloudEventReader::readArray);
+        List<BatchItem> events = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readArray);
         if (events == null) {
-            return malformedBody("one JSON array of objects" + StrictJson.explainBatch(delivery.body()));
+            return malformedBody("one JSON array of objects" + StrictJson.explainCloudEvent(delivery.body()));
         }
         return readBatch(events, delivery);
     }
@@ -221,7 +221,7 @@ public final class CloudEventReader {
      * Returns the rejection that explains the mistake, or null if the body is neither.
      */
     private static @Nullable Invalid undeclaredFormatOf(Delivery delivery) {
-        List<BatchItem> batch = StrictJson.parseBatch(delivery.body(), CloudEventReader::readArray);
+        List<BatchItem> batch = StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readArray);
         RawEvent event = batch == null || batch.isEmpty()
                 ? StrictJson.parseCloudEvent(delivery.body(), CloudEventReader::readObject)
                 : batch.getFirst().event();
@@ -288,11 +288,7 @@ public final class CloudEventReader {
         int maxEvents = Math.max(MAX_TINY_OBJECTS, text.length() / MIN_EVENT_BYTES);
         while (parser.nextToken() == JsonToken.START_OBJECT && events.size() < maxEvents) {
             int start = (int) parser.currentTokenLocation().getCharOffset();
-            long earlierTokens = parser.currentTokenCount() - 1;
             RawEvent event = RawEvent.fromJson(parser, text);
-            if (parser.currentTokenCount() - earlierTokens > StrictJson.MAX_TOKENS) {
-                return null;
-            }
             int end = (int) parser.currentLocation().getCharOffset();
             events.add(new BatchItem(event, text.substring(start, end).getBytes(StandardCharsets.UTF_8)));
         }

@@ -154,7 +154,9 @@ final class EventValidator {
             add(
                     Reason.INVALID_ATTRIBUTE_NAME,
                     "Rename or remove the attribute " + quoted
-                            + ". Attribute names must consist of lower-case ASCII letters and digits, and must not be data.");
+                            + ". Attribute names must consist of lower-case ASCII letters and digits, and must not be data."
+                            + " If the sender cannot be changed, give its producer a webhook definition, as the manual shows in"
+                            + " providers.md for whole CloudEvents.");
         }
     }
 
@@ -271,8 +273,10 @@ final class EventValidator {
         if (isParsed || bytes == null || bytes.length == 0) {
             return Data.of(bytes, raw.json());
         }
-        JsonNode json = isWebhook ? StrictJson.parse(bytes) : StrictJson.parseCloudEvent(bytes);
         boolean mustBeJson = raw.declaresMediaType() || rules.requireSchemaVersion();
+        JsonNode json = isWebhook
+                ? StrictJson.parse(bytes)
+                : mustBeJson ? StrictJson.parseCloudEvent(bytes) : StrictJson.parseForId(bytes);
         if (json == null && mustBeJson) {
             String explanation = isWebhook ? StrictJson.explain(bytes) : StrictJson.explainCloudEvent(bytes);
             add(Reason.MALFORMED_EVENT, "The data must be one JSON value" + explanation);

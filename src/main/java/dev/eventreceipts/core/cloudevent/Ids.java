@@ -121,7 +121,7 @@ public final class Ids {
                     isEventFormat = true;
                 }
             }
-            JsonNode body = StrictJson.parseCloudEvent(delivery.body());
+            JsonNode body = StrictJson.parseForId(delivery.body());
             if (isEventFormat && body instanceof ObjectNode event) {
                 event.remove(event.propertyNames().stream().filter(mayChange).toList());
             }

@@ -15,7 +15,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -95,21 +94,13 @@ final class BodyReader {
      */
     Body read(HttpServletRequest request) {
         long factor = AvroData.isAvro(request.getContentType()) ? AVRO_FACTOR : JSON_FACTOR;
-        return read(
-                request,
-                limits.maxBytesOfCloudEvents(),
-                bytes -> Math.max(factor * bytes.length, estimateMemory(bytes)),
-                Long.MAX_VALUE,
-                ReceiptBudget.SHORT_WAIT);
+        return read(request, limits.maxBytesOfCloudEvents(), factor, ReceiptBudget.SHORT_WAIT);
     }
 
-    /**
-     * Reads the body of a webhook, like {@link #read}. The number of JSON tokens in a webhook is not limited, so
-     * {@link Body#admit} rejects the body if its estimated memory exceeds a third of the heap.
-     */
+    /** Reads the body of a webhook, like {@link #read}. */
     Body readWebhook(HttpServletRequest request, ProviderDefinition provider) {
         long limit = provider.parsesBeforeVerifying() ? limits.maxBytesParsedUnverified() : limits.maxBytesOfWebhooks();
-        return read(request, limit, BodyReader::estimateMemory, heap / 3, ReceiptBudget.LONG_WAIT);
+        return read(request, limit, WEBHOOK_FACTOR, ReceiptBudget.LONG_WAIT);
     }
 
     /**
@@ -128,12 +119,12 @@ final class BodyReader {
         return bytes;
     }
 
-    private Body read(
-            HttpServletRequest request, long limit, ToLongFunction<byte[]> estimate, long maxMemory, Duration maxWait) {
+    private Body read(HttpServletRequest request, long limit, long factor, Duration maxWait) {
         Upload upload = uploads.begin();
         try {
             byte[] bytes = receive(request, limit, upload);
-            return new Body(bytes, upload, estimate.applyAsLong(bytes), maxMemory, maxWait);
+            long estimate = estimateMemory(bytes);
+            return new Body(bytes, upload, Math.max(factor * bytes.length, estimate), estimate > heap / 3, maxWait);
         } catch (RuntimeException | Error e) {
             upload.close();
             throw e;
@@ -249,7 +240,7 @@ final class BodyReader {
         private final byte[] bytes;
         private final Upload upload;
         private final long memory;
-        private final long maxMemory;
+        private final boolean hasTooManyValues;
         private final Duration maxWait;
         private final HeapShare.Reservation forVerifying = verifying.newReservation();
         private final HeapShare.Reservation forProcessing = processing.newReservation();
@@ -257,14 +248,14 @@ final class BodyReader {
 
         /**
          * @param memory the heap bytes that the body is estimated to need
-         * @param maxMemory the estimate above which {@link #admit} rejects the body
+         * @param hasTooManyValues whether its values alone would need more than a third of the heap
          * @param maxWait how long {@link #admit} waits for memory
          */
-        private Body(byte[] bytes, Upload upload, long memory, long maxMemory, Duration maxWait) {
+        private Body(byte[] bytes, Upload upload, long memory, boolean hasTooManyValues, Duration maxWait) {
             this.bytes = bytes;
             this.upload = upload;
             this.memory = memory;
-            this.maxMemory = maxMemory;
+            this.hasTooManyValues = hasTooManyValues;
             this.maxWait = maxWait;
             if (bytes.length >= CHUNK_SIZE) {
                 reserve(forVerifying, ReceiptBudget.SHORT_WAIT);
@@ -283,7 +274,7 @@ final class BodyReader {
          */
         void admit() {
             forVerifying.release();
-            if (memory > maxMemory) {
+            if (hasTooManyValues) {
                 throw rejection(ProblemType.EVENT_TOO_LARGE, "The body has more values than fit the receiver's heap.");
             }
             reserve(forProcessing, maxWait);

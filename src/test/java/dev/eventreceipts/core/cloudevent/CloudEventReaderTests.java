@@ -418,7 +418,7 @@ class CloudEventReaderTests {
 
     @Test
     void tokenLimitOfCloudEventsDoesNotApplyToWebhooks() {
-        String data = "[" + "1,".repeat(100_000) + "1]";
+        String data = "[" + "1,".repeat(StrictJson.MAX_TOKENS) + "1]";
 
         assertThat(reasons(read(binary(headers(), data), true, false))).containsExactly("malformed-event");
         assertThat(reasons(readWebhook(Map.of(), data))).isEmpty();
@@ -434,7 +434,7 @@ class CloudEventReaderTests {
     }
 
     @Test
-    void limitOfTokensAppliesToEachEventOfABatch() {
+    void batchHasALimitOfTokens() {
         String data = "[" + "1,".repeat(StrictJson.MAX_TOKENS) + "1]";
 
         var rejected = (ReadResult.Invalid) read(batch("[{\"data\":" + data + "}]"));

@@ -80,12 +80,12 @@ class StrictJsonTests {
 
     @Test
     void onlyCloudEventsHaveALimitOfTokens() {
-        byte[] allowed = ("[0" + ",0".repeat(99_000) + "]").getBytes(StandardCharsets.UTF_8);
-        byte[] tooMany = ("[0" + ",0".repeat(100_000) + "]").getBytes(StandardCharsets.UTF_8);
+        byte[] allowed = ("[0" + ",0".repeat(1_048_000) + "]").getBytes(StandardCharsets.UTF_8);
+        byte[] tooMany = ("[0" + ",0".repeat(1_049_000) + "]").getBytes(StandardCharsets.UTF_8);
 
-        assertThat(StrictJson.parseCloudEvent(allowed)).hasSize(99_001);
+        assertThat(StrictJson.parseCloudEvent(allowed)).hasSize(1_048_001);
         assertThat(StrictJson.parseCloudEvent(tooMany)).isNull();
-        assertThat(StrictJson.parse(tooMany)).hasSize(100_001);
+        assertThat(StrictJson.parse(tooMany)).hasSize(1_049_001);
     }
 
     /** Aa and BB have the same hash code. */

@@ -1,6 +1,8 @@
 package dev.eventreceipts.inbound.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
@@ -144,6 +146,19 @@ class BodyReaderTests {
 
             var response = controller.receiveWebhook("slack", null, ping, new MockHttpServletResponse());
             assertThat(response.getStatusCode().value()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void cloudEventIsTooLargeOnlyIfItsValuesDoNotFitTheHeap() {
+        byte[] braces = new byte[100_000];
+        Arrays.fill(braces, (byte) '{');
+
+        try (Body dense = bodies.read(request(braces, false, remaining -> {}))) {
+            assertThatThrownBy(dense::admit).hasMessageContaining("413");
+        }
+        try (Body text = bodies.read(request(500_000))) {
+            assertThatCode(text::admit).doesNotThrowAnyException();
         }
     }
 
