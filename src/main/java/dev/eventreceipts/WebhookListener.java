@@ -20,22 +20,24 @@ import java.lang.annotation.Target;
  *
  * <p><b>Your application's Jackson 3 reads the event, without coercion. If it cannot, the event is rejected and
  * stored.</b> The parameter may be a record, a JavaBean or any other class that Jackson can read. A record's components
- * are required unless they are {@code Optional} or have JSpecify's {@code @Nullable}. So are the properties of your own
- * JavaBeans, unless they have an initial value, or the class marks its required properties, as with {@code @NotNull}. A
- * rejected event is replayed after a corrected listener has been deployed. Use {@link At} to specify where a component
- * is found.
+ * are required unless they are {@code Optional} or have JSpecify's {@code @Nullable}. A rejected event is replayed
+ * after a corrected listener has been deployed. Use {@link At} to specify where a component is found.
  *
- * <p>A Lombok class or a Kotlin data class works too. A JavaBean's property is optional if it is an {@code Optional},
- * has a runtime annotation named {@code Nullable}, or has an initial value other than 0, false or null. If the class
- * marks some properties with {@code @NotNull}, {@code @NotBlank}, {@code @NotEmpty} or {@code @JsonProperty(required =
- * true)}, only those are required. A class is your own if it lies in or below the package of your
- * {@code @SpringBootApplication} or of the listener. Any other JavaBean has only optional properties.
+ * <p>A Lombok class or a Kotlin data class works too. An event must mention each property of a JavaBean that has a
+ * field, unless that is transient, an {@code Optional}, has a runtime annotation named {@code Nullable}, or has an
+ * initial value other than 0, false or null. A null is a value, except for a primitive, a key or a compared value. If
+ * the class marks some properties with {@code @NotNull}, {@code @NotBlank}, {@code @NotEmpty} or
+ * {@code @JsonProperty(required = true)}, only those are required, and must not be null. These rules apply if the
+ * class's package begins with the same two parts as that of your {@code @SpringBootApplication} or of the listener, or
+ * with the same three after a shared beginning such as {@code io.github} or {@code uk.co}. Any other JavaBean has only
+ * optional properties.
  *
- * <p>An optional number needs a wrapper type, as in {@code @Nullable Integer}. If an optional field is absent, but an
- * unread member beside it differs only in case, {@code _} or {@code -}, the event is rejected, because that member is
- * probably the field under another spelling. For names such as .NET's {@code OrderId}, annotate each record with
- * {@code @JsonNaming(UpperCamelCaseStrategy.class)}. Do not set {@code accept-case-insensitive-properties} instead,
- * because the receiver's keys and its comparison of retries ignore that setting.
+ * <p>An optional number needs a wrapper type, as in {@code @Nullable Integer}. If an optional field is absent or null,
+ * but an unread member beside it has a value and differs only in case, {@code _} or {@code -}, the event is rejected,
+ * because that member is probably the field under another spelling. For names such as .NET's {@code OrderId}, annotate
+ * each record with {@code @JsonNaming(UpperCamelCaseStrategy.class)}. Do not set
+ * {@code accept-case-insensitive-properties} instead, because the receiver's keys and its comparison of retries ignore
+ * that setting.
  *
  * <p><b>Methods with the same {@link #id} are one consumer</b>, with one receipt for each event and one ordering key.
  * Add a method for each further schema version or event type:

@@ -88,8 +88,8 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String
             return VERSION_PLACEHOLDER;
         }
         JsonNode version = contract.identifyVersion(event);
-        return version.isNumber()
-                ? StringUtils.truncate(version.toString())
+        return version.isNumber() || ValidEvent.isVersionNumber(version.asString())
+                ? StringUtils.truncate(version.asString())
                 : "<unused number>, name: " + quote(version.asString());
     }
 
@@ -160,13 +160,9 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String
     }
 
     private String versionForListener() {
-        if (namesNoNewVersion()) {
-            return VERSION_PLACEHOLDER;
-        }
-        JsonNode version = contract.identifyVersion(event);
-        // In a listener, "2" stands for the number, so only a pattern matches the string.
-        boolean needsPattern = version.isString() && ValidEvent.isVersionNumber(version.asString());
-        return version.asString() + (needsPattern ? "*" : "");
+        return namesNoNewVersion()
+                ? VERSION_PLACEHOLDER
+                : contract.identifyVersion(event).asString();
     }
 
     private boolean namesNoNewVersion() {

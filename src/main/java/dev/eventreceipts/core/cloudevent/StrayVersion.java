@@ -24,8 +24,10 @@ public record StrayVersion(JsonNode version, Place place, String name) {
         TEXT
     }
 
-    /** A plain {@code version} is no such name, because it is as often the revision of an object. */
-    private static final Pattern NAME = Pattern.compile("(?i)_?(schema|data)[_-]?version");
+    /** In the data, {@code version} and {@code dataVersion} are as often the revision of an object. */
+    private static final Pattern MEMBER = Pattern.compile("(?i)_?schema[_-]?version");
+
+    private static final Pattern EXTENSION = Pattern.compile("(schema|data)version");
 
     private static final Pattern FIRST = Pattern.compile("(?i)\\s*|v?0?1(\\.0+){0,2}");
 
@@ -40,7 +42,7 @@ public record StrayVersion(JsonNode version, Place place, String name) {
             return null;
         }
         for (Map.Entry<String, Object> extension : event.extensions().entrySet()) {
-            if (NAME.matcher(extension.getKey()).matches()) {
+            if (EXTENSION.matcher(extension.getKey()).matches()) {
                 JsonNode value =
                         JsonNodeFactory.instance.stringNode(extension.getValue().toString());
                 if (!isFirst(value)) {
@@ -80,7 +82,7 @@ public record StrayVersion(JsonNode version, Place place, String name) {
 
     private static @Nullable StrayVersion amongMembersOf(JsonNode data, Place place) {
         for (Map.Entry<String, JsonNode> member : data.properties()) {
-            if (NAME.matcher(member.getKey()).matches() && !isFirst(member.getValue())) {
+            if (MEMBER.matcher(member.getKey()).matches() && !isFirst(member.getValue())) {
                 return new StrayVersion(toVersion(member.getValue()), place, member.getKey());
             }
         }

@@ -59,7 +59,8 @@ public record AcceptedVersion(
     public static final String ANY_DATASCHEMA = "*";
 
     static final String ADVICE_ON_NEW_DATASCHEMA = "For a new dataschema, add another version: a method with"
-            + " versions = \"<number>\", dataschema = \"<URI>\", or { version: <number>, dataschema: \"<URI>\" } in accepts.";
+            + " versions = \"<number>\", dataschema = \"<URI>\", or { version: <number>, dataschema: \"<URI>\" } in accepts."
+            + " If each type has a URI of its own, write one method, or one YAML document, for each type.";
 
     /** The version that a contract accepts if it lists none. */
     public static final AcceptedVersion FIRST = fromNames(List.of("1")).getFirst();

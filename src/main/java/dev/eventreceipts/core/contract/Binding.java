@@ -23,6 +23,15 @@ public interface Binding {
      */
     Result bind(Map<String, Found> fields, JsonNode data, Predicate<String> wasRecorded);
 
+    /**
+     * Like {@link #bind}, for an event that the contract has rejected, so that one deployment can fix all of it. No
+     * code of the application runs.
+     */
+    default List<Violation> findFurtherViolations(
+            Map<String, Found> fields, JsonNode data, Predicate<String> wasRecorded) {
+        return List.of();
+    }
+
     /** A field of this binding without the demands that apply only to new events. */
     default Field relax(Field field) {
         return field;
@@ -64,7 +73,8 @@ public interface Binding {
     }
 
     /** The sentence that follows the rejection of a null, for a component of a listener's record. */
-    String NULL_ADVICE = "To accept null, annotate its type with @Nullable, as in @Nullable Long (in Kotlin, Long?)";
+    String NULL_ADVICE =
+            "To accept null, annotate its type with org.jspecify.annotations.Nullable, as in @Nullable Long (in Kotlin, Long?)";
 
     /** Whether a field is a component of the record, so that {@link #NULL_ADVICE} applies to it. */
     default boolean isComponent(String field) {

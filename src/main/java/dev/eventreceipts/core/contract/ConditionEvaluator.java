@@ -4,6 +4,7 @@ import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.ContractPart.FieldReference;
+import dev.eventreceipts.core.schema.JsonValues;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -100,13 +101,12 @@ final class ConditionEvaluator {
                 : testField(condition, read, pointer);
     }
 
-    /** An absent value must not count as omitted if the event has it in another {@link Spelling}. */
+    /** An absent or null value must not count as omitted if the event has it in another {@link Spelling}. */
     private @Nullable Violation checkSpelling(Condition condition, @Nullable FieldReference read, JsonPointer pointer) {
-        if (!data.at(pointer).isMissingNode()) {
+        if (!JsonValues.isAbsentOrNull(data.at(pointer))) {
             return null;
         }
-        boolean isField =
-                read != null && data.at(accepted.placeOf(read.field(), data)).isMissingNode();
+        boolean isField = read != null && JsonValues.isAbsentOrNull(data.at(accepted.placeOf(read.field(), data)));
         List<JsonPointer> places = read != null && isField ? accepted.placesOf(read.field()) : List.of(pointer);
         JsonPointer other = part.otherSpellingOf(places, accepted, data);
         if (other == null) {
@@ -114,7 +114,7 @@ final class ConditionEvaluator {
         }
         String problem = isField
                 ? Spelling.describe(other, places)
-                : "is absent, but %s is there. If that is the value, correct the condition. If it is another value, read it too"
+                : "has no value, but %s is there. If that is the value, correct the condition. If it is another value, read it too"
                         .formatted(other);
         String name = read != null && isField ? read.field().name() : nameOf(condition);
         return violation(condition, Reason.MISSING_DATA_FIELD, name, "needs %s, which %s".formatted(pointer, problem))

@@ -73,6 +73,9 @@ final class ProjectionBuilder {
         }
         Ordering.Key key = readKey(event);
         if (!violations.isEmpty()) {
+            if (part.binding() != null) {
+                part.binding().findFurtherViolations(fields, data, wasRecorded).forEach(this::report);
+            }
             return new Verdict.Rejected(consumer, violations);
         }
         Binding.Result result =
@@ -127,6 +130,13 @@ final class ProjectionBuilder {
         JsonPointer pointer = accepted.placeOf(field, data);
         JsonNode given = data.at(pointer);
         String need = DataForm.unmetNeed(event, data, pointer);
+        if (need == null
+                && JsonValues.isAbsentOrNull(given)
+                && field.defaultFor(version) != null
+                && !wasRecorded.test(field.name())) {
+            JsonPointer other = part.otherSpellingOf(accepted.placesOf(field), accepted, data);
+            need = other == null ? null : Spelling.describe(other, accepted.placesOf(field));
+        }
         if (need != null) {
             reject(Reason.MISSING_DATA_FIELD, field, pointer, need);
         } else if (given.isMissingNode()) {
@@ -215,11 +225,6 @@ final class ProjectionBuilder {
                     field,
                     pointer,
                     "is absent and has no default" + adviseOn(field, data.at(pointer)));
-            return;
-        }
-        JsonPointer other = part.otherSpellingOf(accepted.placesOf(field), accepted, data);
-        if (other != null && !wasRecorded.test(field.name())) {
-            reject(Reason.MISSING_DATA_FIELD, field, pointer, Spelling.describe(other, accepted.placesOf(field)));
         } else {
             fields.put(field.name(), new Found(value, pointer));
             defaults.add(field.name());

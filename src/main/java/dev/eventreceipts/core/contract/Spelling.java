@@ -20,9 +20,10 @@ public final class Spelling {
     private Spelling() {}
 
     /**
-     * Finds a member whose name differs only in case, {@code _} or {@code -} from the first absent step of a pointer.
+     * Finds a member whose name differs only in case, {@code _} or {@code -} from the first absent or null step of a
+     * pointer, and that has a value.
      *
-     * @param absent relative to the root, which has no value there
+     * @param absent relative to the root, which has nothing or null there
      * @param isRead whether the consumer reads a member, given as a pointer from the root. Such a member is a value in
      *     its own right
      * @return the pointer of that member; null if there is none
@@ -33,9 +34,11 @@ public final class Spelling {
         for (JsonPointer rest = absent; !rest.matches(); rest = rest.tail()) {
             String name = rest.getMatchingProperty();
             JsonNode child = parent.isArray() ? parent.get(rest.getMatchingIndex()) : parent.get(name);
-            if (child == null) {
+            if (child == null || child.isNull()) {
                 for (String member : parent.propertyNames()) {
-                    if (isSameName(name, member) && !isRead.test(found.appendProperty(member))) {
+                    if (isSameName(name, member)
+                            && parent.hasNonNull(member)
+                            && !isRead.test(found.appendProperty(member))) {
                         return found.appendProperty(member);
                     }
                 }
@@ -59,7 +62,7 @@ public final class Spelling {
                 .findFirst()
                 .orElse(other.toString());
         String corrected = other + absent.substring(prefixOf(absent, other).length());
-        return ("is absent, but %s is there. If that is the value, write other-pointers: [\"%s\"] in a contract file"
+        return ("has no value, but %s is there. If that is the value, write other-pointers: [\"%s\"] in a contract file"
                         + " (for an adapted field, correct the adapter's pointer), or annotate the property with @JsonAlias(\"%s\"), or add the pointer to its @At. If it is"
                         + " another value, read it too")
                 .formatted(other, corrected, other.last().getMatchingProperty());
@@ -71,9 +74,13 @@ public final class Spelling {
         return Stream.of(place.split("/", -1)).limit(steps).collect(Collectors.joining("/"));
     }
 
-    /** Whether two names are equal except for case, {@code _} and {@code -}. */
-    public static boolean isSameName(String declared, String given) {
-        if (given.length() > declared.length() + MAX_EXTRA_SEPARATORS) {
+    /**
+     * Whether two names are equal except for case, {@code _} and {@code -}. A leading {@code _} counts, because it
+     * marks metadata such as {@code _id} and {@code _links}.
+     */
+    private static boolean isSameName(String declared, String given) {
+        if (given.length() > declared.length() + MAX_EXTRA_SEPARATORS
+                || declared.startsWith("_") != given.startsWith("_")) {
             return false;
         }
         int i = skipSeparators(declared, 0);

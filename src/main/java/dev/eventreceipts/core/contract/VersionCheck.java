@@ -54,8 +54,8 @@ record VersionCheck(
                 Reason.DATASCHEMA_MISMATCH,
                 ("The event names no version, and %1$s declares no dataschema. If the event is version 1, write"
                                 + " dataschema = \"%2$s\" on a listener, or accepts: [{ version: 1, dataschema: \"%2$s\" }]"
-                                + " in a contract file. A method with a URI takes only that version, so give each other version its own"
-                                + " method. If the URI does not identify a version, write \"*\" instead of it.")
+                                + " in a contract file. A URI applies to all types of its method or YAML document, so give each other"
+                                + " version, and each type with another URI, its own. If the URI does not identify a version, write \"*\" instead of it.")
                         .formatted(consumer, given.length() > MAX_QUOTED_URI ? "<URI>" : given));
     }
 
@@ -70,14 +70,21 @@ record VersionCheck(
                                     + " datacontenttype in structured mode, with the same id.")
                             .formatted(consumer, version));
         }
+        AcceptedVersion assumed = match.accepted();
+        String otherwise =
+                "To accept every version, write versions = \"*\" on a listener, or versions: [\"*\"] instead of accepts in a contract file";
+        if (event.dataschema() != null) {
+            otherwise = "If it is none, declare the event's dataschema for its version";
+        } else if (assumed != null && assumed.declaresUri()) {
+            otherwise = "If it is none, let the producer send the dataschema " + assumed.dataschema();
+        }
         String place = (stray.place() == StrayVersion.Place.DATA ? "/" : "the extension ") + stray.name();
         return new Violation(
                 Reason.SCHEMA_VERSION_NOT_ACCEPTED,
                 ("%s would read the event as version 1, but %s is %s. If that is its schema version, let the producer"
                                 + " send it in the extension schemaversion. Or set %s, which replaces the present name for"
-                                + " all producers of CloudEvents. To accept every version, write versions = \"*\" on a listener, or"
-                                + " versions: [\"*\"] in a contract file.")
-                        .formatted(consumer, place, version, stray.setting()));
+                                + " all producers of CloudEvents. %s.")
+                        .formatted(consumer, place, version, stray.setting(), otherwise));
     }
 
     private Violation explainUnknownVersion() {
@@ -96,12 +103,9 @@ record VersionCheck(
         if (version.isString() && version.asString().isBlank()) {
             return "This event's version is blank, so no contract can name it. Let the producer send a version.";
         }
-        if (version.isString() && ValidEvent.isVersionNumber(version.asString())) {
-            return "This event's version is the string %1$s, not a number. To accept it, write name: %1$s in a contract file, or the pattern \"%2$s*\" in a listener's versions."
-                    .formatted(shown, version.asString());
-        }
-        return "To accept %s, add that version to its contract file, or a method for that version to its listener."
-                .formatted(shown);
+        boolean isName = version.isString() && !ValidEvent.isVersionNumber(version.asString());
+        return "To accept %s, add that version to its contract file, or a method for that version to its listener.%s"
+                .formatted(shown, isName ? " In accepts, write it as the name of an unused version number." : "");
     }
 
     private String explainMissingVersion() {

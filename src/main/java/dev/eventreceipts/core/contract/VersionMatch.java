@@ -4,6 +4,8 @@ import dev.eventreceipts.core.cloudevent.AvroData;
 import dev.eventreceipts.core.cloudevent.StrayVersion;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.LongNode;
@@ -52,7 +54,7 @@ record VersionMatch(JsonNode version, @Nullable AcceptedVersion accepted) {
     @Nullable
     StrayVersion strayVersionOf(ValidEvent event) {
         StrayVersion stray = event.strayVersion();
-        if (stray == null || !isAssumed(event)) {
+        if (stray == null || !isAssumed(event) || (accepted != null && accepted.declares(event.dataschema()))) {
             return null;
         }
         return TypeVersion.names(event.type(), stray.version().asString()) ? null : stray;
@@ -64,13 +66,15 @@ record VersionMatch(JsonNode version, @Nullable AcceptedVersion accepted) {
         return event.schemaVersion() == null && version.equals(ValidEvent.FIRST_VERSION) && !acceptsAll;
     }
 
-    /** An exact name or number takes precedence over a pattern. */
+    /** An exact name or number comes first, then the number that a text of digits spells, and then a pattern. */
     private static VersionMatch findByName(JsonNode version, List<AcceptedVersion> versions) {
-        AcceptedVersion accepted = versions.stream()
-                .filter(each -> each.isNamed(version))
+        JsonNode number = version.isString() && ValidEvent.isVersionNumber(version.asString())
+                ? LongNode.valueOf(Long.parseLong(version.asString()))
+                : version;
+        AcceptedVersion accepted = Stream.<Predicate<AcceptedVersion>>of(
+                        each -> each.isNamed(version), each -> each.isNamed(number), each -> each.matches(version))
+                .flatMap(test -> versions.stream().filter(test))
                 .findFirst()
-                .or(() ->
-                        versions.stream().filter(each -> each.matches(version)).findFirst())
                 .orElse(null);
         return new VersionMatch(version, accepted);
     }

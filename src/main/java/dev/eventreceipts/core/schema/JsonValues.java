@@ -109,6 +109,10 @@ public final class JsonValues {
                 || text.codePoints().noneMatch(c -> c == 0 || Character.getType(c) == Character.SURROGATE);
     }
 
+    public static boolean isAbsentOrNull(JsonNode value) {
+        return value.isMissingNode() || value.isNull();
+    }
+
     /** Estimates the length of a value as compact JSON, without writing it. A number counts as one digit. */
     static long estimateLength(JsonNode value) {
         long length = 2L + (value.isString() ? value.stringValue().length() : 0);

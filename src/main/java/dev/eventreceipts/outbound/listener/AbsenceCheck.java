@@ -1,7 +1,9 @@
 package dev.eventreceipts.outbound.listener;
 
 import dev.eventreceipts.core.contract.Binding.Found;
+import dev.eventreceipts.core.contract.Field;
 import dev.eventreceipts.core.contract.Spelling;
+import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.outbound.listener.Shape.Property;
 import dev.eventreceipts.outbound.listener.TypeIndex.Typed;
 import java.util.Collections;
@@ -23,12 +25,18 @@ final class AbsenceCheck {
 
     private final TypeIndex types;
     private final Predicate<JsonPointer> isRead;
+    private final boolean isRejected;
 
     /** A property with {@code @At} has the same value in each item of a list, so it is checked only once. */
     private final Set<Property> checkedWithAt = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    /** @param isRead whether the listener's parameter reads a place of the event's data */
-    AbsenceCheck(TypeIndex types, Predicate<JsonPointer> isRead) {
+    /**
+     * @param isRead whether the listener's parameter reads a place of the event's data
+     * @param isRejected whether the event is rejected anyway. The check then also lists the values that Jackson would
+     *     refuse, because Jackson stops at the first
+     */
+    AbsenceCheck(TypeIndex types, Predicate<JsonPointer> isRead, boolean isRejected) {
+        this.isRejected = isRejected;
         this.types = types;
         this.isRead = isRead;
     }
@@ -69,17 +77,23 @@ final class AbsenceCheck {
         }
         Found found = find(owner, property, location);
         Location child = location.component(property.name(), found.place());
-        if (found.value().isMissingNode()) {
-            JsonPointer other = otherSpellingOf(owner, property, location);
-            if (other != null) {
-                child.reportOtherSpelling(other, property.hasAt());
-            } else if (property.isRequiredInBean()) {
-                child.reportMissingInBean();
-            }
-        } else if (found.value().isNull() && property.isRequiredInBean()) {
+        JsonNode value = found.value();
+        Field.Type expected = property.shape().jsonType();
+        boolean hasValue = !JsonValues.isAbsentOrNull(value);
+        JsonPointer other = hasValue ? null : otherSpellingOf(owner, property, location);
+        boolean isRequired = isRejected && property.isRequired();
+        if (value.isNull() && (isRequired || property.needsValueInBean())) {
             child.reportNull();
+        } else if (other != null) {
+            child.reportOtherSpelling(other, property.hasAt());
+        } else if (value.isMissingNode() && property.isMissedIn(owner.json())) {
+            child.reportMissingInBean();
+        } else if (value.isMissingNode() && isRequired) {
+            child.reportMissing();
+        } else if (hasValue && isRejected && !expected.includes(value)) {
+            child.reportInvalid("of the type " + expected + JacksonBinding.adviseOnText(expected, value));
         } else {
-            check(property.type(), found.value(), child);
+            check(property.type(), value, child);
         }
     }
 

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
+import org.springframework.util.ClassUtils;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JavaType;
@@ -101,8 +102,14 @@ final class JacksonBinding implements Binding {
     List<Field> fields(List<Condition> conditions, List<String> key, String orderBy) {
         if (shape.properties() != null) {
             return shape.properties().stream()
-                    .map(each ->
-                            toField(each, each.isRequired() || each.isRequiredInBean(), listValues(each, conditions)))
+                    .map(each -> {
+                        boolean isUsed = key.contains(each.name())
+                                || orderBy.equals(each.name())
+                                || needsValue(each, conditions);
+                        boolean isRequired =
+                                each.isRequired() || each.needsValueInBean() || (isUsed && each.inBean() != null);
+                        return toField(each, isRequired, listValues(each, conditions));
+                    })
                     .toList();
         }
         Map<String, Field> fields = new LinkedHashMap<>();
@@ -115,6 +122,12 @@ final class JacksonBinding implements Binding {
             }
         }
         return List.copyOf(fields.values());
+    }
+
+    private boolean needsValue(Property property, List<Condition> conditions) {
+        return conditions.stream()
+                .filter(each -> isComparison(each) && !each.isOptional())
+                .anyMatch(each -> places.placesOf(property).stream().anyMatch(each::looksAt));
     }
 
     private static boolean isCompared(Field field, List<Condition> conditions) {
@@ -165,11 +178,21 @@ final class JacksonBinding implements Binding {
     @Override
     public String adviseOn(Field field, JsonNode given) {
         if (!given.isMissingNode()) {
-            return given.isString() && !field.values().isEmpty() ? ". " + EnumSpellings.ADVICE : "";
+            return given.isString() && !field.values().isEmpty()
+                    ? ". " + EnumSpellings.ADVICE
+                    : adviseOnText(field.type(), given);
         }
-        return shape.findProperty(property -> property.name().equals(field.name()) && property.isRequiredInBean())
+        return shape.findProperty(property -> property.name().equals(field.name()) && property.inBean() != null)
                 .map(_ -> ". " + JavaBeanRule.ADVICE)
                 .orElse("");
+    }
+
+    /** The sentence that follows the rejection of a number that is sent as text; otherwise empty. */
+    static String adviseOnText(Field.Type expected, JsonNode given) {
+        boolean isNumber = expected == Field.Type.NUMBER || expected == Field.Type.INTEGER;
+        return isNumber && given.isString() && given.asString().matches("-?\\d++(\\.\\d++)?")
+                ? ". To read a number from text, annotate the property with @JsonFormat(shape = STRING)"
+                : "";
     }
 
     @Override
@@ -227,13 +250,13 @@ final class JacksonBinding implements Binding {
         try {
             Shape.Selection selection = select(json, location);
             if (location.violations().isEmpty()) {
+                checkAbsentValues(location, wasRecorded, false); // first, because a constructor may only fail on them
                 // Jackson reads a string instead of the tree, so that it chooses the same classes for untyped numbers
                 // as in a request body.
                 Object value = reader.readValue(selection.input().toString());
                 // Validate the result here too, because Jackson does not apply our validating wrapper to a class's own
                 // deserializer.
                 validation.check(Objects.requireNonNull(value));
-                checkAbsentValues(json, location, wasRecorded);
                 if (location.violations().isEmpty()) {
                     return new Result(value, selection.projection(), List.of());
                 }
@@ -242,14 +265,25 @@ final class JacksonBinding implements Binding {
             // Report whatever the application's code throws as a violation, so that the event is still stored.
             report(e, new BoundValue(shape, json, location));
         }
+        checkAbsentValues(location, wasRecorded, true);
         return new Result(null, MissingNode.getInstance(), location.violations());
     }
 
+    @Override
+    public List<Violation> findFurtherViolations(
+            Map<String, Found> fields, JsonNode data, Predicate<String> wasRecorded) {
+        var location = new Location(consumer, data, fields, object);
+        checkAbsentValues(location, wasRecorded, true);
+        return location.violations();
+    }
+
     /**
-     * Checks the values inside the contract's fields. The contract itself has checked whether its fields are absent.
+     * Checks what the contract's fields cannot express: that a JavaBean's property is mentioned, and the values inside
+     * them.
      */
-    private void checkAbsentValues(JsonNode json, Location location, Predicate<String> wasRecorded) {
-        var check = new AbsenceCheck(types, place -> places.isRead(location.data(), place));
+    private void checkAbsentValues(Location location, Predicate<String> wasRecorded, boolean isRejected) {
+        JsonNode json = location.data().at(object);
+        var check = new AbsenceCheck(types, place -> places.isRead(location.data(), place), isRejected);
         if (shape.properties() == null) {
             if (!wasRecorded.test(WHOLE_OBJECT)) {
                 check.check(type, json, location);
@@ -258,8 +292,16 @@ final class JacksonBinding implements Binding {
         }
         for (Property property : shape.properties()) {
             Found found = location.find(property, json);
-            if (found.value().isContainer() && !wasRecorded.test(property.name())) {
-                check.check(property.type(), found.value(), location.component(property.name(), found.place()));
+            JsonNode value = found.value();
+            boolean isMissed = value.isMissingNode() && property.isMissedIn(json);
+            boolean hasContent =
+                    value.isContainer() && property.shape().jsonType().includes(value);
+            if ((isMissed || hasContent) && !wasRecorded.test(property.name())) {
+                Location child = location.component(property.name(), found.place());
+                if (isMissed) {
+                    child.reportMissingInBean();
+                }
+                check.check(property.type(), value, child);
             }
         }
     }
@@ -341,7 +383,9 @@ final class JacksonBinding implements Binding {
         } else if (failure instanceof ExactValues.TimeOutOfRangeException outOfRange) {
             at.location().reportInvalid(outOfRange.expectation);
         } else if (failure instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null) {
-            at.location().reportInvalid("a valid " + mismatch.getTargetType().getSimpleName());
+            Class<?> target = ClassUtils.resolvePrimitiveIfNecessary(mismatch.getTargetType());
+            String advice = Number.class.isAssignableFrom(target) ? adviseOnText(Field.Type.NUMBER, at.json()) : "";
+            at.location().reportInvalid("a valid " + mismatch.getTargetType().getSimpleName() + advice);
         } else {
             at.location()
                     .reportInvalid("a value that Jackson can read (it fails with %s)"

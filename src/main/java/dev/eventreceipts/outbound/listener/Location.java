@@ -116,7 +116,7 @@ record Location(
         report(
                 Reason.MISSING_DATA_FIELD,
                 name(),
-                "is absent, although the data has %s. To read that member, %s".formatted(other, fix));
+                "has no value, although the data has %s. To read that member, %s".formatted(other, fix));
     }
 
     void reportNull() {

@@ -39,7 +39,7 @@ record Shape(
      * @param jsonName the name by which Jackson reads it
      * @param pointers those of its {@code @At}; or else its name and its aliases, relative to its object
      * @param isRequired whether Jackson demands a value
-     * @param isRequiredInBean whether {@link JavaBeanRule} demands a value, which applies only to new events
+     * @param inBean what {@link JavaBeanRule} demands, which applies only to new events; null for nothing
      * @param type null if the property has its own way to read its value
      */
     record Property(
@@ -48,9 +48,18 @@ record Shape(
             List<JsonPointer> pointers,
             boolean hasAt,
             boolean isRequired,
-            boolean isRequiredInBean,
+            JavaBeanRule.@Nullable Demand inBean,
             @Nullable JavaType type,
             Shape shape) {
+
+        boolean needsValueInBean() {
+            return inBean != null && inBean.needsValue();
+        }
+
+        /** Whether an object without this property violates {@link JavaBeanRule}. */
+        boolean isMissedIn(JsonNode owner) {
+            return inBean != null && inBean.synonyms().stream().noneMatch(owner::has);
+        }
 
         Found find(JsonNode object, Location location) {
             if (hasAt) {

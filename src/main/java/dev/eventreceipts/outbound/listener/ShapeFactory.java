@@ -323,13 +323,9 @@ final class ShapeFactory {
                 declared.add(new JavaBeanRule.BeanProperty(type.getRawClass(), javaName, property));
             }
         });
-        Set<String> required = beanRule.findRequired(type.getRawClass(), declared, bean, context);
+        Map<String, JavaBeanRule.Demand> required = beanRule.findRequired(type.getRawClass(), declared, bean, context);
         declared.forEach(each -> properties.add(toProperty(
-                type,
-                each.jackson(),
-                each.name(),
-                required.contains(each.jackson().getName()),
-                reading)));
+                type, each.jackson(), each.name(), required.get(each.jackson().getName()), reading)));
         if (!hasOtherCreator(bean.getValueInstantiator())) {
             index.addBean(type, new TypeIndex.Bean(properties, unwrapped, bean.isCaseInsensitive()));
         }
@@ -428,7 +424,11 @@ final class ShapeFactory {
     }
 
     private Property toProperty(
-            JavaType owner, SettableBeanProperty property, String name, boolean isRequiredInBean, Reading reading) {
+            JavaType owner,
+            SettableBeanProperty property,
+            String name,
+            JavaBeanRule.@Nullable Demand inBean,
+            Reading reading) {
         At at = atAnnotationOf(owner, property, name);
         checkAt(at, reading, owner, name);
         List<PropertyName> aliases = property.findAliases(context.getConfig());
@@ -445,8 +445,7 @@ final class ShapeFactory {
         boolean isRequired = property instanceof CreatorProperty && property.isRequired() && rejectsNull;
         Shape shape = forProperty(property, owner.getRawClass().getSimpleName() + "." + name, reading);
         JavaType type = hasOwnWayToRead(property) ? null : property.getType();
-        return new Property(
-                name, property.getName(), pointers.toList(), at != null, isRequired, isRequiredInBean, type, shape);
+        return new Property(name, property.getName(), pointers.toList(), at != null, isRequired, inBean, type, shape);
     }
 
     /** Whether the property may read other members than its type does, or read them under other names. */

@@ -180,6 +180,12 @@ final class StripeBinding implements Binding {
                 : new Result(null, JsonNodeFactory.instance.objectNode(), List.of());
     }
 
+    @Override
+    public List<Violation> findFurtherViolations(
+            Map<String, Found> fields, JsonNode data, Predicate<String> wasRecorded) {
+        return recordBinding == null ? List.of() : recordBinding.findFurtherViolations(fields, data, wasRecorded);
+    }
+
     /** The argument for one of the SDK's types, from an event that the contract has accepted. */
     static Object read(Class<?> type, JsonNode data) {
         return type == Event.class ? toEvent(data) : Objects.requireNonNull(objectOf(data));

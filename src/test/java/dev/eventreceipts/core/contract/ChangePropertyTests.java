@@ -115,7 +115,7 @@ public class ChangePropertyTests {
             spelling.append(List.of("", "", "", "_", "-").get(random.nextInt(5)))
                     .append(random.nextBoolean() ? Character.toUpperCase(letter) : Character.toLowerCase(letter));
         }
-        return name.contentEquals(spelling) ? respell(name) : spelling.toString();
+        return name.contentEquals(spelling) || spelling.charAt(0) == '_' ? respell(name) : spelling.toString();
     }
 
     private static void assertOnlyChangeIsRejected(GeneratedListener listener, ValidEvent changed, String named) {

@@ -129,7 +129,7 @@ class ContractChangeIntegrationTests {
                 .isEqualTo("2");
         assertThat(deliver("\"2026-05-02\"", null).line())
                 .isEqualTo("422 contract-update-required schema-version-not-accepted");
-        assertThat(deliver("\"2\"", null).line()).isEqualTo("422 contract-update-required schema-version-not-accepted");
+        assertThat(deliver("\"2\"", null).at("/receipts/0/inputSchemaVersion")).isEqualTo("2");
         assertThat(deliver(null, "https://example.test/order/3").line())
                 .isEqualTo("422 contract-update-required dataschema-mismatch");
         assertThat(deliver("\"2026-05-01\"", "https://example.test/order/1").line())

@@ -105,7 +105,7 @@ class DefaultRulesIntegrationTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"2", "\"2.0\"", "\"1\"", "1.5", "true", "{\"major\":2}"})
+    @ValueSource(strings = {"2", "\"2.0\"", "\"10\"", "1.5", "true", "{\"major\":2}"})
     void unknownVersionIsRejectedWithoutTheAdviceToAcceptAll(String version) {
         String data = "{\"schemaVersion\":%s}".formatted(version);
 

@@ -84,12 +84,13 @@ class GuessedValueIntegrationTests {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             order          |                      | {'coupon_code':'A'}        | missing-data-couponCode     | /coupon_code is there
-            order          |                      | {'Coupon-Code':null}       | missing-data-couponCode     | @JsonAlias("Coupon-Code")
+            order          |                      | {'Coupon-Code':'A'}        | missing-data-couponCode     | @JsonAlias("Coupon-Code")
+            live           |                      | {'isTest':null,'is_test':true} | missing-data-isTest     | /is_test is there
             live           |                      | {'is_test':true}           | missing-data-isTest         | /is_test is there
             order          | ce-dataschema=urn:2  | {}                         | dataschema-mismatch         | dataschema = "urn:2"
             any-uri        | ce-dataschema=urn:2  | {'schemaVersion':3}        | schema-version-not-accepted | To accept 3
             order          |                      | {'schema_version':2}       | schema-version-not-accepted | schema-version.pointer=/schema_version
-            any-uri        |                      | {'DataVersion':'1.1'}      | schema-version-not-accepted | schema-version.pointer=/DataVersion
+            any-uri        |                      | {'SchemaVersion':'1.1'}    | schema-version-not-accepted | schema-version.pointer=/SchemaVersion
             order.v2.paid  |                      | {'schema_version':3}       | schema-version-not-accepted | /schema_version is 3
             bare           | ce-dataversion=2     | {}                         | schema-version-not-accepted | schema-version.extension=dataversion
             bare           | Content-Type=text/plain | {'schemaVersion':3}     | invalid-data-datacontenttype | Content-Type: application/json
@@ -110,6 +111,8 @@ class GuessedValueIntegrationTests {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             order         |                         | {'couponCode':'A','coupon_code':'B'}
             order         |                         | {'couponCodes':[],'version':7}
+            order         |                         | {'dataVersion':42,'_couponCode':'A','coupon_code':null}
+            order         |                         | {'schemaVersion':'1'}
             live          |                         | {'testing':true}
             order         | ce-dataschema=urn:2     | {'schemaVersion':1}
             order.v2.paid | ce-dataschema=urn:2     | {'schema_version':2}

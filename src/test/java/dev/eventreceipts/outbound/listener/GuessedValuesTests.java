@@ -17,6 +17,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.At;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.core.contract.Verdict;
@@ -25,6 +26,7 @@ import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.support.host.Host;
 import jakarta.validation.constraints.NotNull;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -35,7 +37,9 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.web.server.Http2;
 import org.springframework.context.support.GenericApplicationContext;
@@ -43,6 +47,8 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.validation.beanvalidation.LocalValidatorFactoryBean;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonPOJOBuilder;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 
@@ -102,6 +108,108 @@ class GuessedValuesTests {
         public void set(String name, Object value) {}
     }
 
+    /** Its fields are named as with Lombok's {@code @Accessors(prefix = "m")}. */
+    static class Convenient {
+        private long mAmount;
+        private String mCurrency = "usd";
+        private List<String> mTags;
+        private transient String cache;
+
+        public void setAmount(long amount) {
+            mAmount = amount;
+        }
+
+        public void setEuros(long euros) {
+            mAmount = euros * 100;
+        }
+
+        public void setCurrency(String currency) {
+            mCurrency = currency;
+        }
+
+        public void setTags(List<String> tags) {
+            mTags = tags;
+        }
+
+        public void setCache(String cache) {
+            this.cache = cache;
+        }
+    }
+
+    static class OtherFieldNames {
+        private long cents;
+        private String theCurrency = "usd";
+
+        public long getAmount() {
+            return cents;
+        }
+
+        public void setAmount(long amount) {
+            cents = amount;
+        }
+
+        public String getCurrency() {
+            return theCurrency;
+        }
+
+        public void setCurrency(String currency) {
+            theCurrency = currency;
+        }
+
+        public double getEuros() {
+            return cents / 100.0;
+        }
+
+        public void setEuros(double euros) {
+            cents = Math.round(euros * 100);
+        }
+    }
+
+    /** As Lombok generates a builder for {@code @Singular}. */
+    @JsonDeserialize(builder = Tagged.Builder.class)
+    record Tagged(long amount, List<String> tags) {
+        @JsonPOJOBuilder(withPrefix = "")
+        static class Builder {
+            private long amount;
+            private List<String> tags;
+
+            public Builder amount(long value) {
+                amount = value;
+                return this;
+            }
+
+            public Builder tag(String tag) {
+                return tags(List.of(tag));
+            }
+
+            public Builder tags(List<String> values) {
+                tags = values;
+                return this;
+            }
+
+            public Builder clearTags() {
+                return tags(null);
+            }
+
+            public Tagged build() {
+                return new Tagged(amount, tags == null ? List.of() : tags);
+            }
+        }
+    }
+
+    /** As Avro generates a class. */
+    static class TwoSetters {
+        public String parcel_id;
+
+        public void setParcelId(String id) {
+            parcel_id = id;
+        }
+    }
+
+    record Line(long count, BigDecimal price, String article) {}
+
+    record Order(String id, List<Line> lines, Customer customer) {}
+
     record Coupon(@Nullable String couponCode) {}
 
     record Both(
@@ -127,17 +235,40 @@ class GuessedValuesTests {
     static Stream<Arguments> absentValues() {
         return Stream.of(
                 arguments(new Reads<Payment>() {}, "{'amount':1}", "{'total':1}", "an initial value of 0"),
-                arguments(new Reads<Customer>() {}, "{'name':'a'}", "{'name':null}", "@Nullable"),
+                arguments(new Reads<Customer>() {}, "{'name':null}", "{'title':'a'}", "jspecify"),
+                arguments(
+                        new Reads<Convenient>() {},
+                        "{'amount':1,'tags':[]}",
+                        "{'total':1,'tags':[]}",
+                        "missing-data-amount"),
+                arguments(
+                        new Reads<Box<Convenient>>() {},
+                        "{'value':{'amount':1,'tags':null}}",
+                        "{'value':{'amount':1}}",
+                        "value.tags"),
+                arguments(new Reads<TwoSetters>() {}, "{'parcel_id':'a'}", "{'id':'a'}", "missing-data-parcel_id"),
+                arguments(
+                        new Reads<Box<TwoSetters>>() {},
+                        "{'value':{'parcelId':'a'}}",
+                        "{'value':{}}",
+                        "value.parcel_id"),
+                arguments(
+                        new Reads<Coupon>() {},
+                        "{'_couponCode':'a','coupon_code':null}",
+                        "{'couponCode':null,'coupon_code':'a'}",
+                        "/coupon_code is there"),
+                arguments(new Reads<OtherFieldNames>() {}, "{'amount':1}", "{'total':1}", "missing-data-amount"),
+                arguments(new Reads<Tagged>() {}, "{'amount':1}", "{'total':1}", "missing-data-amount"),
                 arguments(new Reads<Overwritten>() {}, "{'currency':'eur'}", "{}", "a constructor overwrites"),
                 arguments(new Reads<Marked>() {}, "{'id':'a','amount':0}", "{'id':'a'}", "missing-data-amount"),
                 arguments(new Reads<OpenPayment>() {}, "{'amount':1}", "{'total':1}", "missing-data-amount"),
-                arguments(new Reads<List<Customer>>() {}, "[{'name':'a'}]", "[{'name':null}]", "invalid-data-name"),
+                arguments(new Reads<List<Customer>>() {}, "[{'name':null}]", "[{}]", "missing-data-name"),
                 arguments(new Reads<Box<Payment>>() {}, "{'value':{'amount':1}}", "{'value':{}}", "value.amount"),
                 arguments(
                         new Reads<Box<List<Coupon>>>() {},
-                        "{'value':[{'other':1},{'couponCode':null,'coupon_code':'a'}]}",
-                        "{'value':[{},{'coupon_code':'a'}]}",
-                        "missing-data-value.couponCode: shop reads /value/1/couponCode, which is absent, although the"
+                        "{'value':[{'other':1},{'coupon_code':null},{'_couponCode':'a'}]}",
+                        "{'value':[{},{'couponCode':null,'coupon_code':'a'}]}",
+                        "missing-data-value.couponCode: shop reads /value/1/couponCode, which has no value, although the"
                                 + " data has /value/1/coupon_code. To read that member, annotate the property with"
                                 + " @JsonProperty(\"coupon_code\")"),
                 arguments(
@@ -187,15 +318,46 @@ class GuessedValuesTests {
     }
 
     @Test
-    void classOfALibraryHasOnlyOptionalProperties() {
-        assertThat(outcome(declare(new Reads<Http2>() {}).verdict(event("{}")))).isEqualTo("accepted");
+    void storedContractAcceptsANullInAJavaBean() {
+        assertThat(outcome(stored(declare(new Reads<Customer>() {})).verdict(event("{'name':null}"))))
+                .isEqualTo("accepted");
     }
 
     @Test
-    void classInAPackageOfTheApplicationHasRequiredProperties() {
-        AutoConfigurationPackages.register(application, "org.springframework.boot");
+    void conditionNeedsAValueInAJavaBean() {
+        assertThat(outcome(declare(new Reads<Customer>() {}, "/name=a").verdict(event("{'name':null}"))))
+                .startsWith("invalid-data-name");
+    }
 
-        assertThat(outcome(declare(new Reads<Http2>() {}).verdict(event("{}")))).startsWith("missing-data-");
+    @ParameterizedTest
+    @ValueSource(strings = {"", "'id':'a',"})
+    void allViolationsAreReportedAtOnce(String id) {
+        ValidEvent event = event("{" + id
+                + "'lines':[{'count':'x','price':'19.90','article':'a'},{'count':1,'price':1}],'customer':{}}");
+
+        var rejected = (Verdict.Rejected) declare(new Reads<Order>() {}).verdict(event);
+
+        assertThat(rejected.violations())
+                .extracting(Violation::code)
+                .contains(
+                        "invalid-data-lines.count",
+                        "invalid-data-lines.price",
+                        "missing-data-lines.article",
+                        "missing-data-customer.name")
+                .hasSize(id.isEmpty() ? 5 : 4);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"org.springframework.shop, missing-data-", "org.acme.shop, accepted"})
+    void classOfTheSameOrganizationHasRequiredProperties(String applicationPackage, String outcome) {
+        AutoConfigurationPackages.register(application, applicationPackage);
+
+        assertThat(outcome(declare(new Reads<Http2>() {}).verdict(event("{}")))).startsWith(outcome);
+    }
+
+    @Test
+    void classOfALibraryHasOnlyOptionalProperties() {
+        assertThat(outcome(declare(new Reads<Http2>() {}).verdict(event("{}")))).isEqualTo("accepted");
     }
 
     @Test

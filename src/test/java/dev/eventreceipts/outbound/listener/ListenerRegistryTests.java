@@ -191,7 +191,7 @@ class ListenerRegistryTests {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             2025-09-30.clover | true  | book reads /data/object/amount_paid, which is absent and has no default.
-            2025-03-31.basil  | true  | book accepts only schema version *.clover. To accept "2025-03-31.basil", add that version to its contract file, or a method for that version to its listener.
+            2025-03-31.basil  | true  | book accepts only schema version *.clover. To accept "2025-03-31.basil", add that version to its contract file, or a method for that version to its listener. In accepts, write it as the name of an unused version number.
             2025-09-30.clover | false | book now handles only events with /livemode=true
             """)
     void eventThatNoLongerFitsFailsAtItsAttempt(String version, boolean isLive, String reason) {

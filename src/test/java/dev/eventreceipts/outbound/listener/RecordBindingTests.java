@@ -83,7 +83,7 @@ class RecordBindingTests {
         assertThat(rejection(Basics.class, json))
                 .endsWith(
                         problem
-                                + ". To accept null, annotate its type with @Nullable, as in @Nullable Long (in Kotlin, Long?).");
+                                + ". To accept null, annotate its type with org.jspecify.annotations.Nullable, as in @Nullable Long (in Kotlin, Long?).");
     }
 
     @Test
@@ -146,13 +146,13 @@ class RecordBindingTests {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            count  | "12"                  | an integer or null
+            count  | "12"                  | an integer or null. To read a number from text, annotate the property with @JsonFormat(shape = STRING)
             count  | 12.5                  | an integer or null
             count  | 2147483648            | a valid Integer
             total  | 9223372036854775808   | a valid Long
             total  | 1e999999999           | a value without numbers of more than 1,000 digits
             share  | 1e400                 | a valid Double
-            price  | "12.10"               | a number or null
+            price  | "12.10"               | a number or null. To read a number from text, annotate the property with @JsonFormat(shape = STRING)
             price  | 1e-999999999          | a value without numbers of more than 1,000 digits
             live   | "true"                | a boolean or null
             live   | 1                     | a boolean or null
@@ -173,7 +173,7 @@ class RecordBindingTests {
             status | "open"                | a valid Status
             status | "Paid"                | a valid Status
             list   | 1                     | an array or null
-            map    | {"a":"1"}             | a valid Long
+            map    | {"a":"1"}             | a valid Long. To read a number from text, annotate the property with @JsonFormat(shape = STRING)
             """)
     void nothingIsGuessed(String field, String json, String expectation) {
         assertThat(rejection(Values.class, "{\"%s\":%s}".formatted(field, json)))
