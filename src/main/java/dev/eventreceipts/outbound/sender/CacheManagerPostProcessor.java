@@ -17,10 +17,10 @@ import org.springframework.core.PriorityOrdered;
 import org.springframework.util.ClassUtils;
 
 /**
- * Makes the application's cache managers return a {@link HandlerCache} during a handler's transaction. Other threads
+ * Makes the application's cache managers report to {@link CacheEvictions} during a handler's transaction. Other threads
  * get the original caches. The proxy is a subclass, so that a manager can still be injected by its class.
  *
- * <p>Intercepting only the cache annotations would miss an eviction in code, which a deferred put would then undo.
+ * <p>Intercepting only the cache annotations would miss an eviction in code.
  */
 public final class CacheManagerPostProcessor implements BeanPostProcessor, PriorityOrdered {
 
@@ -56,8 +56,8 @@ public final class CacheManagerPostProcessor implements BeanPostProcessor, Prior
 
     private static Object withoutProxy(Object manager, String name) {
         log.warn(
-                "The cache manager {} cannot be proxied, so a listener changes its caches before the commit, and entries"
-                        + " can become stale. Remove 'final' from {} and its public methods, and give it a constructor"
+                "The cache manager {} cannot be proxied, so entries that a listener changes can become stale, as in"
+                        + " any other transaction. Remove 'final' from {} and its public methods, and give it a constructor"
                         + " that is not private",
                 name,
                 manager.getClass().getName());
@@ -67,9 +67,9 @@ public final class CacheManagerPostProcessor implements BeanPostProcessor, Prior
     private static @Nullable Object decorateCache(MethodInvocation call) throws Throwable {
         Object result = call.proceed();
         return result instanceof Cache cache
-                        && PendingCacheChanges.current() != null
+                        && CacheEvictions.current() != null
                         && call.getMethod().getReturnType() == Cache.class
-                ? new HandlerCache(cache)
+                ? CacheEvictions.watch(cache)
                 : result;
     }
 

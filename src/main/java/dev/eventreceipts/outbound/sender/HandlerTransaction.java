@@ -59,7 +59,7 @@ final class HandlerTransaction extends HandlerExecution implements TransactionSy
         // 1. Begin.
         template.executeWithoutResult(transaction -> {
             rememberConnection();
-            PendingCacheChanges.begin();
+            TransactionSynchronizationManager.registerSynchronization(new CacheEvictions());
             try {
                 outboxStore.limitIdleTime(timeout);
                 // 2. Call the handler.

@@ -15,7 +15,9 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -32,7 +33,8 @@ import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
-import org.springframework.cache.concurrent.ConcurrentMapCache;
+import org.springframework.cache.caffeine.CaffeineCache;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
 import org.springframework.context.annotation.Bean;
@@ -40,8 +42,6 @@ import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Primary;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** A listener that calls a service with cache annotations. */
@@ -69,8 +69,8 @@ class CacheIntegrationTests {
         }
 
         @Cacheable(cacheNames = "prices", key = "#p0", sync = true)
-        public CompletableFuture<String> readFuture(String key, String loaded) {
-            return CompletableFuture.completedFuture(loaded);
+        public String load(String key, Supplier<String> loader) {
+            return loader.get();
         }
 
         @CachePut(cacheNames = "prices", key = "#p0")
@@ -117,14 +117,12 @@ class CacheIntegrationTests {
 
         @Bean
         @Primary
-        ConcurrentMapCacheManager cacheManager() {
-            var manager = new ConcurrentMapCacheManager();
-            manager.setAllowNullValues(false);
-            return manager;
+        CaffeineCacheManager cacheManager() {
+            return new CaffeineCacheManager();
         }
 
         @Bean
-        CacheManager transactionAware(ConcurrentMapCacheManager target) {
+        CacheManager transactionAware(CaffeineCacheManager target) {
             return new TransactionAwareCacheManagerProxy(target);
         }
 
@@ -144,7 +142,9 @@ class CacheIntegrationTests {
     static void start() {
         shop = new Deployment(PostgresServer.newDatabase(), Shop.class);
         prices = shop.application().getBean(Prices.class);
-        stored = ((ConcurrentMapCache) cacheOf(ConcurrentMapCacheManager.class)).getNativeCache();
+        stored = ((CaffeineCache) cacheOf(CaffeineCacheManager.class))
+                .getNativeCache()
+                .asMap();
     }
 
     @AfterAll
@@ -171,77 +171,86 @@ class CacheIntegrationTests {
                 case "all" -> prices.evictAll();
                 case "all before" -> prices.evictAllBefore();
                 case "transaction-aware" -> prices.evictTransactionAware("a");
-                default -> cacheOf(ConcurrentMapCacheManager.class).evict("a");
+                default -> cacheOf(CaffeineCacheManager.class).evict("a");
             }
             seen.add(Map.copyOf(stored));
             cacheOldValueOnAnotherThread();
             seen.add(Map.copyOf(stored));
         });
 
-        assertThat(seen).containsExactly(Map.of(), Map.of("a", "old"));
+        assertThat(seen)
+                .containsExactly(kind.equals("transaction-aware") ? Map.of("a", "old") : Map.of(), Map.of("a", "old"));
         assertThat(stored).isEmpty();
     }
 
+    /** The listener reads 1, and a controller then writes 2 and evicts, before the listener commits. */
     @ParameterizedTest
-    @CsvSource({"put, true", "transaction-aware, true", "read, false", "synchronized, false", "future, false"})
-    void putEvictsAtOnceAndIsStoredAfterTheCommit(String kind, boolean isCached) throws Exception {
-        if (isCached) {
-            prices.put("a", "old");
-        }
-
-        handle(() -> {
-            seen.add(Objects.requireNonNull(
-                    switch (kind) {
-                        case "put" -> prices.put("a", "new");
-                        case "transaction-aware" -> prices.putTransactionAware("a", "new");
-                        case "read" -> prices.read("a", "new");
-                        case "synchronized" -> prices.readSynchronized("a", "new");
-                        default -> prices.readFuture("a", "new").join();
-                    }));
-            seen.add(Map.copyOf(stored));
-            cacheOldValueOnAnotherThread();
+    @ValueSource(booleans = {true, false})
+    void evictionOfAnotherThreadIsNotUndone(boolean isListener) throws Exception {
+        runInTransaction(isListener, () -> {
+            seen.add(prices.read("a", "1"));
+            onAnotherThread(() -> prices.evict("a")).join();
         });
 
-        assertThat(seen).containsExactly("new", Map.of());
-        assertThat(stored).isEqualTo(Map.of("a", "new"));
+        assertThat(seen).containsExactly("1");
+        assertThat(prices.read("a", "2")).isEqualTo("2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void synchronizedReadKeepsItsLock(boolean isListener) throws Exception {
+        var other = new FutureTask<>(() -> prices.readSynchronized("a", "second"));
+        var thread = new Thread(other);
+
+        runInTransaction(
+                isListener,
+                () -> prices.load("a", () -> {
+                    thread.start();
+                    await().until(() -> other.isDone() || thread.getState() == Thread.State.BLOCKED);
+                    return "first";
+                }));
+
+        assertThat(other.get()).isEqualTo("first");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"put", "if absent", "transaction-aware", "read", "synchronized"})
+    void rollbackEvictsOnlyWhatTheListenerHasPut(String kind) throws Exception {
+        prices.put("kept", "old");
+
+        handle(() -> {
+            Cache cache = cacheOf(CaffeineCacheManager.class);
+            cache.putIfAbsent("kept", "new");
+            prices.readSynchronized("kept", "new");
+            switch (kind) {
+                case "put" -> prices.put("a", "new");
+                case "if absent" -> cache.putIfAbsent("a", "new");
+                case "transaction-aware" -> prices.putTransactionAware("a", "new");
+                case "read" -> prices.read("a", "new");
+                default -> prices.readSynchronized("a", "new");
+            }
+            seen.add(stored.containsKey("a"));
+            throw new NonRetryableEventException("no such price");
+        });
+
+        assertThat(seen).containsOnly(!kind.equals("transaction-aware"));
+        assertThat(stored).isEqualTo(Map.of("kept", "old"));
     }
 
     @Test
-    void listenerReadsItsOwnChanges() throws Exception {
+    void rollbackKeepsThePutOfAnotherTransaction() throws Exception {
         handle(() -> {
-            prices.put("cleared", "old");
-            prices.evictAll();
-            cacheOldValueOnAnotherThread();
-            seen.add(prices.read("a", "new"));
-            seen.add(prices.readSynchronized("a", "loaded again"));
-            seen.add(prices.readFuture("a", "loaded again").join());
+            transaction(TransactionDefinition.PROPAGATION_REQUIRES_NEW)
+                    .executeWithoutResult(inner -> prices.put("a", "new"));
+            throw new NonRetryableEventException("no such price");
         });
 
-        assertThat(seen).containsExactly("new", "new", "new");
-        assertThat(stored).isEqualTo(Map.of("a", "new"));
+        assertThat(stored).containsOnlyKeys("a");
     }
 
     @Test
-    void laterEvictionCancelsAPut() throws Exception {
+    void rollbackToASavepointEvictsItsPuts() throws Exception {
         handle(() -> {
-            List.of("annotation", "code", "inner", "kept").forEach(key -> prices.read(key, "old"));
-            prices.evict("annotation");
-            cacheOf(ConcurrentMapCacheManager.class).evict("code");
-            transaction(TransactionDefinition.PROPAGATION_REQUIRES_NEW).executeWithoutResult(inner -> {
-                prices.evict("inner");
-                prices.put("by inner", "new");
-            });
-            seen.add(Map.copyOf(stored));
-        });
-
-        assertThat(seen).containsExactly(Map.of("by inner", "new"));
-        assertThat(stored).isEqualTo(Map.of("kept", "old", "by inner", "new"));
-    }
-
-    @Test
-    void rollbackToASavepointDiscardsOnlyItsPuts() throws Exception {
-        handle(() -> {
-            prices.put("before", "new");
             transaction(TransactionDefinition.PROPAGATION_NESTED).executeWithoutResult(nested -> {
                 prices.put("rolled back", "new");
                 nested.setRollbackOnly();
@@ -250,7 +259,7 @@ class CacheIntegrationTests {
                     .executeWithoutResult(nested -> prices.put("released", "new"));
         });
 
-        assertThat(stored).containsOnlyKeys("before", "released");
+        assertThat(stored).containsOnlyKeys("released");
     }
 
     @Test
@@ -269,28 +278,11 @@ class CacheIntegrationTests {
     }
 
     @Test
-    void failedPutLeavesNoOldValueAndStopsNothingElse() throws Exception {
-        handle(() -> {
-            prices.put("a", null);
-            prices.put("b", "new");
-            cacheOldValueOnAnotherThread();
-            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-                @Override
-                public void afterCommit() {
-                    seen.add(Map.copyOf(stored));
-                }
-            });
-        });
-
-        assertThat(seen).containsExactly(Map.of("b", "new"));
-    }
-
-    @Test
     void otherTransactionsChangeTheCacheAtOnce() {
         transaction(TransactionDefinition.PROPAGATION_REQUIRED).executeWithoutResult(status -> {
             prices.put("a", "new");
             assertThat(stored).containsOnlyKeys("a");
-            assertThat(cacheOf(ConcurrentMapCacheManager.class)).isInstanceOf(ConcurrentMapCache.class);
+            assertThat(cacheOf(CaffeineCacheManager.class)).isInstanceOf(CaffeineCache.class);
         });
     }
 
@@ -305,8 +297,19 @@ class CacheIntegrationTests {
     }
 
     private static void cacheOldValueOnAnotherThread() {
-        CompletableFuture.runAsync(() -> prices.read("a", "old"), task -> new Thread(task).start())
-                .join();
+        onAnotherThread(() -> prices.read("a", "old")).join();
+    }
+
+    private static CompletableFuture<Void> onAnotherThread(Runnable work) {
+        return CompletableFuture.runAsync(work, task -> new Thread(task).start());
+    }
+
+    private static void runInTransaction(boolean isListener, Runnable work) throws GeneralSecurityException {
+        if (isListener) {
+            handle(work);
+        } else {
+            transaction(TransactionDefinition.PROPAGATION_REQUIRED).executeWithoutResult(status -> work.run());
+        }
     }
 
     private static TransactionTemplate transaction(int propagation) {
