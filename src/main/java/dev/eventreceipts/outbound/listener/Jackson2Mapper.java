@@ -28,9 +28,11 @@ final class Jackson2Mapper {
                 .createDummyInstance(mapper.getDeserializationConfig());
     }
 
-    /** Empty if the application has no such bean. */
+    /** Empty if the application has no such bean, or several of which none is primary: one may only serve a cache. */
     static Optional<Jackson2Mapper> find(Host host) {
-        return host.find(ObjectMapper.class).map(Jackson2Mapper::new);
+        return Optional.ofNullable(
+                        host.context().getBeanProvider(ObjectMapper.class).getIfUnique())
+                .map(Jackson2Mapper::new);
     }
 
     /** The class of the type's deserializer, or of the converter to which that deserializer delegates. */

@@ -438,6 +438,14 @@ class Jackson2Tests {
                 new Reads<Map<String, BigDecimal>>() {});
     }
 
+    @Test
+    void severalMappersWithoutAPrimaryOneAreNotInspected() {
+        jackson2().registerModule(oldModule().addDeserializer(BigDecimal.class, new OldCentsReader()));
+        application.getBeanFactory().registerSingleton("other", new ObjectMapper());
+
+        assertThat(register(new Reads<Map<String, BigDecimal>>() {})).isNotNull();
+    }
+
     @ParameterizedTest
     @MethodSource("readersOfAmounts")
     void deserializerOfAJackson2ModuleStopsStartup(Reads<?> bean) {
