@@ -9,13 +9,16 @@ import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.support.database.ConnectionEvictor;
 import dev.eventreceipts.support.database.PoolHealth;
 import java.io.IOException;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -95,6 +98,61 @@ class ApplicationPoolIntegrationTests {
                     .extracting("dataSource.targetDataSource")
                     .isSameAs(before);
         }
+    }
+
+    /** As Vault does it. */
+    @Test
+    void deliveriesGoOnAfterTheDatabaseUserIsRotated() {
+        String first = createUser();
+        pool.setUsername(first);
+        RunningReceiver.start(url).close(); // The tables must not belong to a user that is dropped.
+        try (RunningReceiver running = start(url.replaceFirst("\\?.*", "?currentSchema=" + schema()))) {
+            assertThat(deliver(running)).isEqualTo(201);
+
+            pool.setUsername(createUser());
+            pool.getHikariPoolMXBean().softEvictConnections();
+            jdbc.execute("drop user " + first);
+
+            await().atMost(Duration.ofSeconds(20)).until(() -> deliver(running) == 201);
+            awaitThatAllAreHandled();
+        }
+    }
+
+    @Test
+    void deliveriesCallTheGettersOfAPoolThatMakesTokens() {
+        String flag = "com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride";
+        String user = createUser();
+        System.setProperty(flag, "true");
+        try (HikariDataSource tokens = new HikariDataSource() {
+            @Override
+            public String getUsername() {
+                return Thread.currentThread().getName().startsWith("event-receipts:") ? user : "postgres";
+            }
+        }) {
+            tokens.setUsername("postgres");
+            tokens.setJdbcUrl(url.replaceFirst("\\?.*", "?currentSchema=" + schema()));
+            try (RunningReceiver running =
+                    RunningReceiver.start(url, beans -> beans.registerBean(DataSource.class, () -> tokens))) {
+                JdbcTemplate deliveries = running.bean(dev.eventreceipts.support.database.Database.class)
+                        .deliveries()
+                        .jdbc();
+                ConnectionEvictor.evict(Objects.requireNonNull(deliveries.getDataSource()));
+
+                await().until(() -> user.equals(deliveries.queryForObject("select current_user", String.class)));
+            }
+        } finally {
+            System.clearProperty(flag);
+        }
+    }
+
+    private String createUser() {
+        String user = "user_" + UUID.randomUUID().toString().replace("-", "");
+        jdbc.execute("create user %s in role postgres".formatted(user));
+        return user;
+    }
+
+    private String schema() {
+        return Objects.requireNonNull(jdbc.queryForObject("select current_schema", String.class));
     }
 
     /** The other instance is healthy, and must leave the incident open. */

@@ -13,9 +13,11 @@ import dev.eventreceipts.operations.message.BacklogService;
 import dev.eventreceipts.outbound.outbox.MessageRepository;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +29,7 @@ import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.aop.framework.ProxyFactory;
@@ -35,7 +38,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** The parts of a failover that need no standby. {@link DnsFailoverFaultTests} has the whole. */
+/** Parts of a failover. {@link DnsFailoverFaultTests} has the whole. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class ManagedDatabaseIntegrationTests {
@@ -166,6 +169,32 @@ class ManagedDatabaseIntegrationTests {
             admin.execute("alter database %s reset default_transaction_read_only".formatted(database));
             await().until(() -> deliver(running, 1) == 201);
             awaitDelivered(1);
+        }
+    }
+
+    /** A cursor that a lagging standby has advanced would skip receipts for good. */
+    @Test
+    void standbyAnswersNeitherTheFeedNorACompletePeriod(@TempDir Path directory) throws Exception {
+        try (Database primary = new Database(directory.resolve("primary"));
+                Database standby = primary.startStandby(directory.resolve("standby"));
+                Proxy address = new Proxy(primary.port());
+                RunningReceiver running = start(
+                        Database.environment(address.port()).get("SPRING_DATASOURCE_URL")
+                                + "&user=postgres&password=postgres",
+                        Books.class)) {
+            List<String> paths = List.of("/receipts?after=", "/receipts?to=2020-01-01T00:00:00Z");
+            assertThat(paths).allMatch(path -> running.client().get(path).status() == 200);
+
+            address.redirect(standby.port());
+            address.set(Proxy.Network.CUT);
+            address.set(Proxy.Network.UP);
+
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(paths)
+                            .extracting(path -> running.client().get(path))
+                            .allMatch(response ->
+                                    response.status() == 503 && response.text().contains("is a standby")));
+            assertThat(running.client().get("/receipts").status()).isEqualTo(200);
         }
     }
 

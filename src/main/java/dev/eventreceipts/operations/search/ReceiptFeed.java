@@ -37,7 +37,8 @@ class ReceiptFeed {
                 (after.isEmpty() ? Position.BEGINNING : Position.parse(after)).notBefore(filter.earliestRecording());
         horizon.awaitIfPassed(filter.to());
         Instant end = new Position(horizon.read()).before(filter.to()).time();
-        Page<StoredReceipt> page = search(filter).between(null, end).read(new Paging(paging.limit(), start.toString()));
+        Page<StoredReceipt> page = horizon.onPrimary(
+                () -> search(filter).between(null, end).read(new Paging(paging.limit(), start.toString())));
         String next =
                 Objects.requireNonNullElse(page.next(), start.notBefore(end).toString());
         return new Page<>(page.items(), next);

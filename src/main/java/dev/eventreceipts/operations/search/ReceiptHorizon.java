@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BinaryOperator;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -27,7 +28,7 @@ class ReceiptHorizon {
     private final Database database;
     private final DatabaseClock clock;
 
-    /** A horizon stays true, so a period that ends before this one needs no query. */
+    /** A horizon stays true on the primary. */
     private final AtomicReference<Instant> latest = new AtomicReference<>(Instant.MIN);
 
     ReceiptHorizon(Database database, DatabaseClock clock) {
@@ -38,6 +39,11 @@ class ReceiptHorizon {
     /** Returns a time before which all receipts are visible. */
     Instant read() {
         Instant horizon = database.dialect().horizon().read(database.shared().jdbc());
+        if (horizon == null) {
+            throw new ProblemException(
+                    ProblemType.LEDGER_UNAVAILABLE,
+                    "The database is a standby, which may lack receipts. Try again after the failover.");
+        }
         return latest.accumulateAndGet(horizon, BinaryOperator.maxBy(Comparator.<Instant>naturalOrder()));
     }
 
@@ -47,9 +53,7 @@ class ReceiptHorizon {
      * @throws ProblemException if that takes too long, because an incomplete list would look like a complete one
      */
     void awaitIfPassed(@Nullable Instant end) {
-        if (end == null
-                || !end.isAfter(latest.get())
-                || end.isAfter(clock.instant().plus(CLOCK_TOLERANCE))) {
+        if (end == null || end.isAfter(clock.instant().plus(CLOCK_TOLERANCE))) {
             return;
         }
         Deadline deadline = Deadline.after(MAX_WAIT);
@@ -59,6 +63,14 @@ class ReceiptHorizon {
                     "Receipts of this period are still being committed, perhaps because the database waits for a"
                             + " standby. Try again, or choose an earlier time for to.");
         }
+    }
+
+    /** Runs a search on a connection to the primary. During a failover, a pool may have connections to both servers. */
+    <T> T onPrimary(Supplier<T> search) {
+        return database.inSnapshot(() -> {
+            read();
+            return search.get();
+        });
     }
 
     /** Returns false if the thread is interrupted. */

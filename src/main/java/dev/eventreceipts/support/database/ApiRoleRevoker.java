@@ -13,9 +13,9 @@ import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Takes the receiver's tables away from {@code anon} and {@code authenticated}, the roles of Supabase's public API,
- * which get all privileges on each new table by default. It runs at every startup, because a restore or a {@code grant
- * on all tables} brings the privileges back.
+ * Takes the receiver's tables away from {@code anon}, {@code anonymous} and {@code authenticated}, the roles of
+ * Supabase's and Neon's public APIs, which get all privileges on each new table by default. It runs at every startup,
+ * because a restore or a {@code grant on all tables} brings the privileges back.
  */
 final class ApiRoleRevoker {
 
@@ -31,7 +31,7 @@ final class ApiRoleRevoker {
             from pg_class c join pg_namespace n on n.oid = relnamespace, aclexplode(relacl) acl, pg_roles r
             where nspname = current_schema and r.oid = acl.grantee
                 and relname = any(array(select 'event_receipts_' || regexp_split_to_table(?, '\\s+'))::name[])
-                and rolname in ('anon', 'authenticated') and rolname <> current_user and r.oid <> relowner
+                and rolname in ('anon', 'anonymous', 'authenticated') and rolname <> current_user and r.oid <> relowner
             order by 1, 2""";
 
     /** Of two instances that revoke at the same time, one fails. Its next attempt finds nothing left to do. */
@@ -49,13 +49,19 @@ final class ApiRoleRevoker {
      * @param owner the connections that run the migrations
      */
     static void run(JdbcTemplate receiver, DataSource owner) {
-        Optional<String> revoke = buildRevoke(receiver);
+        Optional<String> found = buildRevoke(receiver);
+        Optional<String> revoke = found;
         for (int attempt = 0; attempt < MAX_ATTEMPTS && revoke.isPresent(); attempt++) {
             tryToExecute(revoke.get(), owner);
             revoke = buildRevoke(receiver);
         }
+        if (found.isPresent() && revoke.isEmpty()) {
+            log.info(
+                    "The roles of a public API had privileges on the tables of Event Receipts, which were revoked: {}",
+                    found.get());
+        }
         revoke.ifPresent(sql -> log.warn(
-                "The roles of Supabase's API have privileges on the tables of Event Receipts, which contain payloads,"
+                "The roles of a public API have privileges on the tables of Event Receipts, which contain payloads,"
                         + " and the database user could not revoke them. Run this as their owner: {}",
                 sql));
     }

@@ -24,6 +24,9 @@ public final class ConnectionEvictor {
 
     private static final Set<String> SHUTDOWN_OR_CRASH = Set.of("57P01", "57P02");
 
+    /** The session lacks a privilege, its role, or a table in its search path. */
+    private static final Set<String> LOST_ACCESS = Set.of("42501", "42704", "42P01");
+
     /** The database may stay read-only, for example while its disk is full. */
     private static final Duration MIN_INTERVAL = Duration.ofSeconds(5);
 
@@ -51,6 +54,20 @@ public final class ConnectionEvictor {
             evictIfReadOnly(failure);
             if (Database.hasSqlState(failure, SHUTDOWN_OR_CRASH)) {
                 pools.forEach(ConnectionEvictor::evict);
+            }
+            return translator.translate(task, sql, failure);
+        });
+    }
+
+    /**
+     * Replaces the connections of the receiver's own pool if their role has lost its access. An application that
+     * rotates its database user evicts only the connections of its own pool before the old role is dropped.
+     */
+    void watchAccess(JdbcTemplate jdbc, DataSource pool) {
+        SQLExceptionTranslator translator = jdbc.getExceptionTranslator();
+        jdbc.setExceptionTranslator((task, sql, failure) -> {
+            if (Database.hasSqlState(failure, LOST_ACCESS) && tryBeginEviction()) {
+                evict(pool);
             }
             return translator.translate(task, sql, failure);
         });

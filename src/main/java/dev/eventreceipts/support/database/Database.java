@@ -3,6 +3,7 @@ package dev.eventreceipts.support.database;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariConfigMXBean;
 import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.util.Credentials;
 import dev.eventreceipts.support.host.Host;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.sql.DatabaseMetaData;
@@ -108,6 +109,7 @@ public class Database implements AutoCloseable {
         this.evictor = new ConnectionEvictor(List.of(dataSource, deliveryPool));
         evictor.watch(shared.jdbc());
         evictor.watch(deliveries.jdbc());
+        evictor.watchAccess(deliveries.jdbc(), deliveryPool);
     }
 
     /**
@@ -281,8 +283,7 @@ public class Database implements AutoCloseable {
             if (original.getCredentialsProvider() == null) {
                 // Looks up the credentials for each new connection, because the application may rotate the password, or
                 // replace its pool behind a proxy.
-                config.setCredentialsProvider(
-                        () -> Objects.requireNonNull(poolOf(dataSource)).getCredentials());
+                config.setCredentialsProvider(() -> credentialsOf(Objects.requireNonNull(poolOf(dataSource))));
             }
         }
         if (config.getJdbcUrl() != null) {
@@ -300,6 +301,13 @@ public class Database implements AutoCloseable {
         config.setMaximumPoolSize(dialect.maxWriters() + 1); // The health check needs one.
         config.setMinimumIdle(1);
         return new HikariDataSource(config);
+    }
+
+    /** With this flag, HikariCP calls the getters, which a subclass may override to make tokens. */
+    private static Credentials credentialsOf(HikariDataSource pool) {
+        return Boolean.getBoolean("com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride")
+                ? Credentials.of(pool.getUsername(), pool.getPassword())
+                : pool.getCredentials();
     }
 
     static @Nullable HikariDataSource poolOf(DataSource dataSource) {

@@ -34,7 +34,10 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
     /** Whether a {@link Pipeline} can send several statements in one round trip. Otherwise it sends each at once. */
     boolean sendsStatementsTogether();
 
-    /** Returns a JDBC URL whose connections time out if the database does not answer for a few seconds. */
+    /**
+     * Returns a JDBC URL whose connections time out if the database does not answer for a few seconds, if its driver is
+     * known.
+     */
     String withSocketTimeout(String url);
 
     /**

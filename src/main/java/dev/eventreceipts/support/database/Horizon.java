@@ -2,6 +2,7 @@ package dev.eventreceipts.support.database;
 
 import java.time.Duration;
 import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -32,6 +33,10 @@ public sealed interface Horizon permits H2Horizon, PostgresHorizon {
      */
     void hold(JdbcTemplate jdbc, Instant time);
 
-    /** Returns the horizon. Only a snapshot that is taken afterwards has all earlier receipts. */
+    /**
+     * Returns the horizon. Only a snapshot that is taken afterwards has all earlier receipts. A standby has none,
+     * because it sees no holds and may lag.
+     */
+    @Nullable
     Instant read(JdbcTemplate jdbc);
 }

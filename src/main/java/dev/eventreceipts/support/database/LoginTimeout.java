@@ -61,9 +61,8 @@ final class LoginTimeout extends DelegatingDataSource {
         } catch (IOException | SQLException | RuntimeException e) {
             log.warn(
                     "The pool {} could not be given a login timeout, so it can hang after a failover. Add"
-                            + " loginTimeout={} to its JDBC URL. The cause: {}",
+                            + " socketTimeout to its JDBC URL, with more seconds than your longest query takes. The cause: {}",
                     pool.getPoolName(),
-                    SECONDS,
                     e.getClass().getName()); // The message may contain the URL with its password.
         }
     }

@@ -140,7 +140,12 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
 
     @Override
     public String withSocketTimeout(String url) {
-        return url + (url.contains("?") ? "&" : "?") + "socketTimeout=" + SOCKET_TIMEOUT_SECONDS;
+        String parameter = (url.contains("?") ? "&" : "?") + "socketTimeout=";
+        if (url.startsWith("jdbc:aws-wrapper:postgresql:")) {
+            return url + parameter + SOCKET_TIMEOUT_SECONDS * 1_000;
+        }
+        // These two wrappers pass the URL on unchanged.
+        return url.matches("(?s)jdbc:(p6spy:|otel:)?postgresql:.*") ? url + parameter + SOCKET_TIMEOUT_SECONDS : url;
     }
 
     @Override

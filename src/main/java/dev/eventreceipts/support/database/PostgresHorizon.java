@@ -2,7 +2,7 @@ package dev.eventreceipts.support.database;
 
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
@@ -33,7 +33,8 @@ public final class PostgresHorizon implements Horizon {
             from (select %3$s::timestamptz) as hold (held))""";
 
     private static final String READ = """
-            select least(statement_timestamp() - interval '%d seconds', to_timestamp(min(objid::bigint)))
+            select case when not pg_is_in_recovery()
+                then least(statement_timestamp() - interval '%d seconds', to_timestamp(min(objid::bigint))) end
             from pg_locks
             where locktype = 'advisory' and classid = %s and objsubid = 1 and mode = 'ShareLock'
                 and database = (select oid from pg_database where datname = current_database())""".formatted(LAG.toSeconds(), TABLE_ID);
@@ -56,8 +57,8 @@ public final class PostgresHorizon implements Horizon {
     }
 
     @Override
-    public Instant read(JdbcTemplate jdbc) {
-        return Objects.requireNonNull(jdbc.queryForObject(READ, OffsetDateTime.class))
-                .toInstant();
+    public @Nullable Instant read(JdbcTemplate jdbc) {
+        OffsetDateTime horizon = jdbc.queryForObject(READ, OffsetDateTime.class);
+        return horizon == null ? null : horizon.toInstant();
     }
 }

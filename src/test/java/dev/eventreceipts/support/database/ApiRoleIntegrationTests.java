@@ -29,14 +29,14 @@ class ApiRoleIntegrationTests {
 
     @BeforeEach
     void grantAsSupabaseDoes() {
-        for (String role : List.of("anon", "authenticated", "not_owner")) {
+        for (String role : List.of("anon", "anonymous", "authenticated", "not_owner")) {
             if (jdbc.queryForList("select from pg_roles where rolname = ?", role)
                     .isEmpty()) {
                 jdbc.execute("create user " + role);
             }
         }
         jdbc.execute("""
-                alter default privileges grant all on tables to anon, authenticated, not_owner;
+                alter default privileges grant all on tables to anon, anonymous, authenticated, not_owner;
                 alter default privileges grant all on sequences to anon, authenticated;
                 create table orders (id integer);
                 create table event_receipts_report (id integer)""");
@@ -45,13 +45,17 @@ class ApiRoleIntegrationTests {
     }
 
     @Test
-    void onlyTheApplicationsTablesStayExposedInANewAndInAnExistingDatabase() {
+    void onlyTheApplicationsTablesStayExposedInANewAndInAnExistingDatabase(CapturedOutput log) {
         migrate("postgres", new MockEnvironment());
         assertThat(findExposed()).containsExactly("event_receipts_report", "orders");
 
         jdbc.execute(GRANT);
         migrate("postgres", new MockEnvironment());
         assertThat(findExposed()).containsExactly("event_receipts_report", "orders");
+
+        migrate("postgres", new MockEnvironment());
+        assertThat(log.getOut().lines().filter(line -> line.contains("which were revoked")))
+                .hasSize(2);
     }
 
     @Test
@@ -102,7 +106,7 @@ class ApiRoleIntegrationTests {
     private List<String> findExposed() {
         return jdbc.queryForList("""
                 select distinct relname from pg_class, aclexplode(relacl)
-                where relnamespace = current_schema::regnamespace and grantee in ('anon'::regrole, 'authenticated'::regrole)
+                where relnamespace = current_schema::regnamespace and grantee in ('anon'::regrole, 'anonymous'::regrole, 'authenticated'::regrole)
                 order by 1""", String.class);
     }
 }
