@@ -10,8 +10,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.StandardEnvironment;
 
 /** If Spring renames the property source by which a test is recognized, users' tests would reach real systems. */
-@SpringBootTest(classes = HostTests.Empty.class, webEnvironment = SpringBootTest.WebEnvironment.NONE)
-class HostTests {
+@SpringBootTest(classes = TestRecognitionTests.Empty.class, webEnvironment = SpringBootTest.WebEnvironment.NONE)
+class TestRecognitionTests {
 
     @Configuration(proxyBeanMethods = false)
     static class Empty {}
