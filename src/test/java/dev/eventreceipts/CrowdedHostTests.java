@@ -34,6 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.cfg.JsonNodeFeature;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Runs the executable jars of {@code src/it/crowded}, with and without the library. {@code -Phosts} builds them. */
 class CrowdedHostTests {
@@ -103,7 +105,14 @@ class CrowdedHostTests {
                     response.headers()
                             .replaceAll((header, value) ->
                                     header.matches("(?i)date|set-cookie|last-modified") ? "" : value);
-                    return (response.headers() + response.text()).replace(":" + host.port(), "");
+                    // springdoc lists getters in the order of reflection, which differs between two JVMs.
+                    String content = path.equals("/v3/api-docs")
+                            ? JsonMapper.shared()
+                                    .writer()
+                                    .with(JsonNodeFeature.WRITE_PROPERTIES_SORTED)
+                                    .writeValueAsString(response.body())
+                            : response.text();
+                    return (response.headers() + content).replace(":" + host.port(), "");
                 })
                 .toList();
 
