@@ -262,13 +262,14 @@ def poison_message_is_stored_and_blocks_nothing():
 
 def deployment_repairs_a_changed_payload():
     renamed = publish_changes("renamed", 1, field="state")
-    await_effects(publish_changes("unchanged", 1))
+    held = publish_changes("unchanged", 1)
+    await_effects([])  # The rejected change holds the key of its order.
     expect("open rejections", len(open_rejections()), 2)
     stop("application")
     expect("messages in the queue", count_queued(), 0)
 
     start_application("repaired")
-    await_effects(renamed)
+    await_effects(renamed + held)
     await_value("open rejections", open_rejections, [POISON])
     await_effects(publish_changes("after-repair", 2, field="state"))
 
