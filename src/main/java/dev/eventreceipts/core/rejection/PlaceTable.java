@@ -66,7 +66,7 @@ public class PlaceTable {
             Instant arrivedAt,
             int index) {}
 
-    /** Is told about the open rejections that are about to be closed or deleted, in the same transaction. */
+    /** Is called before open rejections are closed or deleted, or stop holding their keys, in the same transaction. */
     public interface Listener {
 
         void beforeClosing(List<UUID> rejections);
