@@ -139,7 +139,7 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
 
     @Bean
     WebServerFactoryCustomizer<TomcatServletWebServerFactory> waitForSlowReaders() {
-        return factory -> factory.setProtocol(SlowReaderProtocol.class.getName());
+        return SlowReaderProtocol::install;
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.schema;
 
+import dev.eventreceipts.support.host.HeapBudget;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +15,7 @@ public final class ParsingBudget {
 
     /** What is counted. The reference of the API states these limits. */
     public enum Limit {
-        MEMORY(Runtime.getRuntime().maxMemory() / 2, "half of this instance's heap for JSON Schemas"),
+        MEMORY(HeapBudget.OF_JVM.checkedSchemas(), "half of this instance's heap for JSON Schemas"),
         PATTERN_CHARACTERS(100_000, "100,000 characters of patterns"),
         PATTERN_INSTRUCTIONS(
                 1_000_000, "a million instructions of patterns, after repeats such as {1000} are expanded"),

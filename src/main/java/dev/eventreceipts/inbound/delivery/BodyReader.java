@@ -4,6 +4,7 @@ import dev.eventreceipts.core.cloudevent.AvroData;
 import dev.eventreceipts.core.cloudevent.DeliveryState;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.inbound.delivery.UploadBuffer.Upload;
+import dev.eventreceipts.support.host.HeapBudget;
 import dev.eventreceipts.support.web.LogLimit;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
@@ -40,15 +41,6 @@ final class BodyReader {
     /** Heap bytes per body byte for Avro, where a single byte can stand for a whole record with its field names. */
     private static final int AVRO_FACTOR = 250;
 
-    /** Heap bytes per body byte for the copies of a webhook's body that are made while it is processed. */
-    private static final int WEBHOOK_FACTOR = 6;
-
-    /** Heap bytes for an object or array in a JSON tree. */
-    private static final int CONTAINER_BYTES = 160;
-
-    /** Estimated heap bytes for each parsed value, which is counted by a separator such as a comma or a colon. */
-    private static final int NODE_BYTES = 60;
-
     /** The assumed minimum size of an event. The size limit divided by it limits the events in one webhook. */
     private static final int MIN_EVENT_BYTES = 64;
 
@@ -63,7 +55,7 @@ final class BodyReader {
     private final DeliveryMetrics metrics;
     private final DeliveryProperties limits;
     private final Clock clock;
-    private final long heap;
+    private final HeapBudget budget;
     private final UploadBuffer uploads;
     private final HeapShare verifying;
     private final HeapShare processing;
@@ -71,18 +63,17 @@ final class BodyReader {
 
     @Autowired
     BodyReader(DeliveryProperties properties, DeliveryMetrics metrics, Clock clock) {
-        this(properties, metrics, clock, Runtime.getRuntime().maxMemory());
+        this(properties, metrics, clock, HeapBudget.OF_JVM);
     }
 
-    /** @param heap in bytes */
-    BodyReader(DeliveryProperties properties, DeliveryMetrics metrics, Clock clock, long heap) {
+    BodyReader(DeliveryProperties properties, DeliveryMetrics metrics, Clock clock, HeapBudget budget) {
         this.metrics = metrics;
         this.limits = properties;
         this.clock = clock;
-        this.heap = heap;
-        this.uploads = new UploadBuffer(heap / 8);
-        this.verifying = new HeapShare(heap / 16);
-        this.processing = new HeapShare(heap / 4);
+        this.budget = budget;
+        this.uploads = new UploadBuffer(budget.uploads());
+        this.verifying = new HeapShare(budget.unverifiedBodies());
+        this.processing = new HeapShare(budget.verifiedBodies());
     }
 
     /**
@@ -100,31 +91,20 @@ final class BodyReader {
     /** Reads the body of a webhook, like {@link #read}. */
     Body readWebhook(HttpServletRequest request, ProviderDefinition provider) {
         long limit = provider.parsesBeforeVerifying() ? limits.maxBytesParsedUnverified() : limits.maxBytesOfWebhooks();
-        return read(request, limit, WEBHOOK_FACTOR, ReceiptBudget.LONG_WAIT);
-    }
-
-    /**
-     * Estimates the heap bytes that a body needs, by counting the characters that can begin a node in JSON or a form.
-     * The body is not parsed, because the sender is not yet authenticated.
-     */
-    private static long estimateMemory(byte[] body) {
-        long bytes = (long) WEBHOOK_FACTOR * body.length;
-        for (byte each : body) {
-            bytes += switch (each) {
-                case '{', '[' -> CONTAINER_BYTES;
-                case ',', ':', '&', '=', '%' -> NODE_BYTES;
-                default -> 0;
-            };
-        }
-        return bytes;
+        return read(request, limit, HeapBudget.COPIES_OF_BODY, ReceiptBudget.LONG_WAIT);
     }
 
     private Body read(HttpServletRequest request, long limit, long factor, Duration maxWait) {
         Upload upload = uploads.begin();
         try {
             byte[] bytes = receive(request, limit, upload);
-            long estimate = estimateMemory(bytes);
-            return new Body(bytes, upload, Math.max(factor * bytes.length, estimate), estimate > heap / 3, maxWait);
+            long estimate = HeapBudget.estimateMemory(bytes);
+            return new Body(
+                    bytes,
+                    upload,
+                    Math.max(factor * bytes.length, estimate),
+                    estimate > budget.valuesOfOneBody(),
+                    maxWait);
         } catch (RuntimeException | Error e) {
             upload.close();
             throw e;
@@ -190,7 +170,7 @@ final class BodyReader {
                     ProblemType.EVENT_TOO_LARGE,
                     "The body is larger than the %s bytes that event-receipts.max-event-size allows.".formatted(limit));
         }
-        if (size > heap / 8) {
+        if (size > budget.uploads()) {
             throw rejection(ProblemType.EVENT_TOO_LARGE, "The body is too large for the receiver's heap.");
         }
     }
@@ -248,7 +228,7 @@ final class BodyReader {
 
         /**
          * @param memory the heap bytes that the body is estimated to need
-         * @param hasTooManyValues whether its values alone would need more than a third of the heap
+         * @param hasTooManyValues whether its values alone would need more of the heap than one body may have
          * @param maxWait how long {@link #admit} waits for memory
          */
         private Body(byte[] bytes, Upload upload, long memory, boolean hasTooManyValues, Duration maxWait) {

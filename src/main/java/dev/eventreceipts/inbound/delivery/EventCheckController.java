@@ -68,10 +68,11 @@ class EventCheckController {
         Envelopes envelopes = validation.checkEnvelopesWithoutSplitting(delivery);
         rateLimits.consumeForCheck(delivery.producer(), envelopes.countEvents());
         ReceiptBudget.Account account = budget.openForRequest(ReceiptBudget.SHORT_WAIT);
-        SliceEvaluator slices = validation.checkContracts(envelopes, snapshot, account);
+        Verdicts verdicts = validation.checkContracts(envelopes);
+        account.expect(verdicts.countEvents(), verdicts.estimateWeight(snapshot));
         var response = new EventCheckResponseFactory();
-        while (slices.hasNext()) {
-            response.add(slices.next(snapshot));
+        while (verdicts.hasNext()) {
+            response.add(verdicts.next(snapshot, account::add));
         }
         account.keepOnlyResults();
         return envelopes.batch() ? response.respondToBatch() : response.respond();

@@ -81,7 +81,7 @@ final class EventCheckResponseFactory {
     }
 
     /** Keeps as much of a slice's verdicts as the {@link ResponseLimit} allows. */
-    void add(SliceEvaluator.Slice slice) {
+    void add(Verdicts.Slice slice) {
         boolean continuesEvent = slice.continuesEvent();
         for (Candidate candidate : slice.candidates()) {
             switch (candidate) {

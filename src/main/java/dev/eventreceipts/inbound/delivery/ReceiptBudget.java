@@ -1,20 +1,20 @@
 package dev.eventreceipts.inbound.delivery;
 
 import dev.eventreceipts.core.ledger.Candidate;
+import dev.eventreceipts.support.host.HeapBudget;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.time.Duration;
-import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.stereotype.Component;
 import org.springframework.web.context.request.RequestAttributes;
 import org.springframework.web.context.request.RequestContextHolder;
 
 /**
- * Limits the memory for the receipts and rejections of all deliveries in progress to a quarter of the heap. The size of
- * a body says little about that memory, because it grows with events times consumers.
+ * Limits the memory for the receipts and rejections of all deliveries in progress to a share of the heap. The size of a
+ * body says little about that memory, because it grows with events times consumers.
  *
- * <p>A delivery holds one {@linkplain SliceEvaluator slice} and its {@linkplain ResponseLimit results} at a time. Both
- * are limited, so every delivery fits the budget, and at worst waits for others.
+ * <p>A delivery holds one {@linkplain Verdicts slice} and its {@linkplain ResponseLimit results} at a time. Both are
+ * limited, so every delivery fits the budget, and at worst waits for others.
  */
 @Component
 final class ReceiptBudget {
@@ -31,17 +31,7 @@ final class ReceiptBudget {
     /** Heap bytes for the part of an event's result that a response always has. */
     private static final int EVENT_BYTES = 1024;
 
-    private final HeapShare share;
-
-    @Autowired
-    ReceiptBudget() {
-        this(Runtime.getRuntime().maxMemory());
-    }
-
-    /** @param heap in bytes */
-    ReceiptBudget(long heap) {
-        this.share = new HeapShare(heap / 4);
-    }
+    private final HeapShare share = new HeapShare(HeapBudget.OF_JVM.receipts());
 
     /** Opens an account that the caller must close. */
     Account open(Duration maxWait) {
@@ -94,8 +84,7 @@ final class ReceiptBudget {
             long slice = COPIES * Math.min(expectedWeight, 2 * Candidate.SLICE_WEIGHT);
             ProblemType.OVERLOADED.throwIf(
                     !reservation.tryGrowTo(slice + bytesOfResults(expectedWeight), maxWait),
-                    "Other deliveries use the memory for receipts, which is a quarter of the heap. Send the request"
-                            + " again, or increase the heap size.");
+                    "Other deliveries use the memory for receipts. Send the request again, or increase the heap size.");
         }
 
         private long bytesOfResults(long weight) {

@@ -5,7 +5,10 @@ import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.rejection.Rejection;
 import java.util.List;
@@ -58,11 +61,28 @@ public class ValidationService {
     }
 
     /**
-     * Reserves the memory for the verdicts of the contracts that subscribe to each event's type, and returns what
-     * evaluates them.
+     * Returns the verdicts of all {@linkplain #findSubscribers subscribers} on each valid event. {@link #checkContract}
+     * decides each verdict when it is needed, so that those of a large batch are never all in memory.
      */
-    SliceEvaluator checkContracts(Envelopes envelopes, Contracts snapshot, ReceiptBudget.Account account) {
-        return new SliceEvaluator(envelopes, snapshot, producers, account);
+    Verdicts checkContracts(Envelopes envelopes) {
+        return new Verdicts(envelopes.parts(), this);
+    }
+
+    /** Finds the consumers that subscribe to the event's type, from its producer. Without any, it is rejected. */
+    static List<ConsumerContract> findSubscribers(ReadResult.Item item, Contracts snapshot) {
+        return snapshot.subscribers(item.event().type(), item.delivery().producer());
+    }
+
+    /** Decides whether one consumer accepts, filters or rejects an event. */
+    Verdict checkContract(ReadResult.Item item, ConsumerContract contract) {
+        return contract.verdict(item.event());
+    }
+
+    /** An event with verdicts, as the ledger takes it. */
+    Candidate toCandidate(ReadResult.Item item, List<Verdict> verdicts, Contracts snapshot) {
+        Delivery delivery = item.delivery();
+        return new Candidate.Valid(
+                item.event(), delivery, verdicts, snapshot, producers.definitionOf(delivery.producer()));
     }
 
     /**

@@ -22,6 +22,7 @@ import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionStore;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.inbound.delivery.ValidationService;
+import dev.eventreceipts.support.host.HeapBudget;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -43,7 +44,7 @@ public class DryRunService {
     public static final int INPUTS_AT_ONCE = 10;
 
     /** The largest {@link Candidate#weight} of one input for several consumers, which is replayed as a whole. */
-    private static final long MAX_WEIGHT = Runtime.getRuntime().maxMemory() / 8;
+    private static final long MAX_WEIGHT = HeapBudget.OF_JVM.replayedInput();
 
     private static final String TOO_HEAVY = "The receipts of this input for all its consumers exceed an eighth of the"
             + " heap. Replay its events for one consumer at a time, or have them sent again.";

@@ -8,6 +8,7 @@ import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.sender.TargetProperties.Body;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
+import dev.eventreceipts.support.host.HeapBudget;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
@@ -18,10 +19,9 @@ final class EventAdapter {
 
     /**
      * The tree of an event's data can have 25 times the size of its bytes, and the threads of all consumers may send
-     * the same event at once. They take turns, with one thread for each 256 MB of the heap, which the whole JVM shares.
+     * the same event at once. They take turns, across the whole JVM.
      */
-    private static final Semaphore LARGE_TREES =
-            new Semaphore((int) Math.max(1, Runtime.getRuntime().maxMemory() >> 28), /* fair= */ true);
+    private static final Semaphore LARGE_TREES = new Semaphore(HeapBudget.OF_JVM.largeTrees(), /* fair= */ true);
 
     private EventAdapter() {}
 

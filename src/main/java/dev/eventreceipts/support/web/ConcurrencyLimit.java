@@ -1,83 +1,147 @@
 package dev.eventreceipts.support.web;
 
+import dev.eventreceipts.support.host.HeapBudget;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.springframework.web.context.request.RequestAttributes;
+import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerInterceptor;
+import org.springframework.web.servlet.HandlerMapping;
 
 /**
- * Limits operators' concurrent requests according to the heap size, so that queries cannot use up the memory that
- * deliveries need. Further requests wait, and get 503 after a timeout. A quarter of the permits is reserved for
- * administrators, because a client that reads slowly keeps its permit for as long as it likes.
+ * Limits operators' concurrent requests according to the {@link HeapBudget}, so that queries cannot use up the memory
+ * that deliveries need. Further requests wait, and get 503 after a timeout. A quarter of the permits is reserved for
+ * administrators. Exports have permits of their own, because a client may read one for hours.
  */
-class ConcurrencyLimit implements HandlerInterceptor {
+public final class ConcurrencyLimit implements HandlerInterceptor {
 
-    /**
-     * The heap that is budgeted for each concurrent request: about three times what a request needs for a page of
-     * events of 256 KB.
-     */
-    private static final long HEAP_PER_REQUEST = 64L << 20;
+    /** The name of an optional attribute of requests: a {@link Runnable} that is called when an export begins. */
+    public static final String ON_EXPORT = ConcurrencyLimit.class.getName() + ".onExport";
 
-    private static final int MIN_REQUESTS = 4;
+    private static final String PERMITS = Permits.class.getName();
 
-    private final Semaphore running;
-    private final Semaphore runningForViewers;
+    /** The estimated memory of a payload from which queries take turns. A single text of 1 MiB stays below it. */
+    private static final long LARGE_TREE = 8 << 20;
+
+    private static final String BUSY = "Too many queries are running. Try again, or increase the heap size.";
+
+    private final Semaphore queries;
+    private final Semaphore queriesOfViewers;
+    private final Semaphore largeQueries;
+    private final Semaphore exports;
     private final Duration timeout;
 
-    /** @param heap in bytes */
-    ConcurrencyLimit(long heap, Duration timeout) {
-        int permits = Math.clamp(heap / HEAP_PER_REQUEST, MIN_REQUESTS, 1_000);
-        this.running = new Semaphore(permits, true);
-        this.runningForViewers = new Semaphore(permits - permits / 4, true);
+    ConcurrencyLimit(HeapBudget budget, Duration timeout) {
+        this.queries = new Semaphore(budget.queries(), true);
+        this.queriesOfViewers = new Semaphore(budget.queries() - budget.queries() / 4, true);
+        this.largeQueries = new Semaphore(budget.largeTrees(), true);
+        this.exports = new Semaphore(budget.exports());
         this.timeout = timeout;
     }
 
-    @Override
-    public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler)
-            throws InterruptedException {
-        ProblemType.OVERLOADED.throwIf(
-                isLimited(request, handler) && !tryAcquire(isViewer(request)),
-                "Too many queries and exports are running. Try again, or increase the heap size.");
-        return true;
+    /** Calls {@link #awaitTurn} if the tree of this payload would be large. */
+    public static void awaitTurnToParse(byte @Nullable [] payload) {
+        if (payload != null && currentPermits() != null && HeapBudget.estimateMemory(payload) > LARGE_TREE) {
+            awaitTurn();
+        }
     }
 
-    private boolean tryAcquire(boolean isViewer) throws InterruptedException {
-        if (isViewer && !runningForViewers.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-            return false;
+    /**
+     * Makes the current query one of the few that may need much memory, until it is answered. It does nothing for
+     * actions and exports, or outside an operator's request.
+     *
+     * @throws ProblemException with 503 after the timeout
+     */
+    public static void awaitTurn() {
+        Permits permits = currentPermits();
+        if (permits != null) {
+            permits.acquireTurn();
         }
-        boolean isAcquired = false;
-        try {
-            isAcquired = running.tryAcquire(timeout.toMillis(), TimeUnit.MILLISECONDS);
-            return isAcquired;
-        } finally {
-            if (isViewer && !isAcquired) {
-                runningForViewers.release();
+    }
+
+    private static @Nullable Permits currentPermits() {
+        RequestAttributes request = RequestContextHolder.getRequestAttributes();
+        return request == null ? null : (Permits) request.getAttribute(PERMITS, RequestAttributes.SCOPE_REQUEST);
+    }
+
+    @Override
+    public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
+        // Static files need little memory, and OPTIONS is a producer's webhook validation request.
+        if (!(handler instanceof HandlerMethod) || request.getMethod().equals("OPTIONS")) {
+            return true;
+        }
+        boolean isExport = isExport(request);
+        Permits permits = new Permits(!isExport && request.getMethod().equals("GET"));
+        if (isExport) {
+            permits.acquire(exports, Duration.ZERO, "Too many exports are running. Try again when one has ended.");
+            if (request.getAttribute(ON_EXPORT) instanceof Runnable callback) {
+                callback.run();
             }
+        } else {
+            if (!request.isUserInRole("ROLE_ADMIN")) {
+                permits.acquire(queriesOfViewers, timeout, BUSY);
+            }
+            permits.acquire(queries, timeout, BUSY);
         }
+        request.setAttribute(PERMITS, permits);
+        return true;
     }
 
     @Override
     public void afterCompletion(
             HttpServletRequest request, HttpServletResponse response, Object handler, @Nullable Exception failure) {
-        if (isLimited(request, handler)) {
-            running.release();
-            runningForViewers.release(isViewer(request) ? 1 : 0);
+        if (request.getAttribute(PERMITS) instanceof Permits permits) {
+            permits.release();
         }
     }
 
-    private static boolean isViewer(HttpServletRequest request) {
-        return !request.isUserInRole("ROLE_ADMIN");
+    /** The export of events, or of one of the console's lists. */
+    private static boolean isExport(HttpServletRequest request) {
+        return !request.getMethod().equals("POST")
+                && ("/events.jsonl".equals(request.getAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE))
+                        || request.getParameter("export") != null);
     }
 
-    /**
-     * Whether a request counts against the limit. Static files are exempt because they need little memory, and OPTIONS
-     * is exempt because it is a producer's webhook validation request.
-     */
-    private static boolean isLimited(HttpServletRequest request, Object handler) {
-        return handler instanceof HandlerMethod && !request.getMethod().equals("OPTIONS");
+    /** What one request holds. */
+    private final class Permits {
+
+        private final List<Semaphore> held = new ArrayList<>();
+        private final boolean takesTurns;
+
+        Permits(boolean takesTurns) {
+            this.takesTurns = takesTurns;
+        }
+
+        void acquireTurn() {
+            if (takesTurns && !held.contains(largeQueries)) {
+                acquire(largeQueries, timeout, BUSY);
+            }
+        }
+
+        /** Releases everything if it fails, because the request then ends. */
+        void acquire(Semaphore semaphore, Duration wait, String refusal) {
+            try {
+                if (semaphore.tryAcquire(wait.toMillis(), TimeUnit.MILLISECONDS)) {
+                    held.add(semaphore);
+                    return;
+                }
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+            release();
+            throw new ProblemException(ProblemType.OVERLOADED, refusal);
+        }
+
+        void release() {
+            held.forEach(Semaphore::release);
+            held.clear();
+        }
     }
 }

@@ -9,6 +9,7 @@ import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.producer.TestProducers;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.inbound.delivery.BodyReader.Body;
+import dev.eventreceipts.support.host.HeapBudget;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
@@ -48,8 +49,8 @@ class BodyReaderTests {
     private final AtomicLong seconds = new AtomicLong();
     private final InstantSource time = () -> Instant.ofEpochSecond(seconds.get());
     private final Clock clock = time.withZone(ZoneOffset.UTC);
-    private final BodyReader bodies =
-            new BodyReader(new DeliveryProperties(null), new DeliveryMetrics(new SimpleMeterRegistry()), clock, HEAP);
+    private final BodyReader bodies = new BodyReader(
+            new DeliveryProperties(null), new DeliveryMetrics(new SimpleMeterRegistry()), clock, new HeapBudget(HEAP));
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 16_383, 16_384, 16_385, 32_768, 100_000})

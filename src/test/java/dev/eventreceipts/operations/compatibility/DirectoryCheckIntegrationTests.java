@@ -9,6 +9,7 @@ import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.fixtures.EventBuilder;
+import dev.eventreceipts.fixtures.PackagedReceiver;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
@@ -490,13 +491,20 @@ class DirectoryCheckIntegrationTests {
         assertThat(response.at("/detail")).contains(problem);
     }
 
+    /** The receiver has a small JVM of its own, because the check fills its share of the heap first. */
     @Test
-    void smallSchemaThatWouldFillTheHeapIsRefused() {
+    void smallSchemaThatWouldFillTheHeapIsRefused(@TempDir Path home) {
         // The index has a pointer of 4 MB for each of the objects.
         String parents = ("{\"" + "k".repeat(40_000) + "\":").repeat(100);
         files.put("schemas/order.json", parents + "[" + "{},".repeat(100_000) + "{}]" + "}".repeat(100));
 
-        assertThat(check("").status()).isEqualTo(413);
+        try (PackagedReceiver small = PackagedReceiver.startFromClasses(home, Map.of("JDK_JAVA_OPTIONS", "-Xmx256m"))) {
+            Response response =
+                    small.client().post("/contracts/check", Map.of("Content-Type", "application/zip"), zip(files));
+
+            assertThat(response.status()).isEqualTo(413);
+            assertThat(response.at("/detail")).contains("heap for JSON Schemas");
+        }
     }
 
     @Test

@@ -1,53 +1,93 @@
 package dev.eventreceipts.support.web;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.eventreceipts.support.host.HeapBudget;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.util.function.ThrowingSupplier;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 import org.springframework.web.method.HandlerMethod;
 
 class ConcurrencyLimitTests {
 
-    @Test
-    void viewersLeaveRoomForAdministrators() throws Exception {
-        var limit = new ConcurrencyLimit(512L << 20, Duration.ZERO);
-        var export = new MockHttpServletRequest("GET", "/events.jsonl");
-        var admin = new MockHttpServletRequest("GET", "/console");
-        admin.addUserRole("ROLE_ADMIN");
-        var response = new MockHttpServletResponse();
-        var handler = new HandlerMethod(this, "toString");
-        for (int i = 0; i < 6; i++) {
-            limit.preHandle(export, response, handler);
-        }
+    private final ConcurrencyLimit limit = new ConcurrencyLimit(new HeapBudget(512L << 20), Duration.ZERO);
+    private final MockHttpServletResponse response = new MockHttpServletResponse();
+    private final HandlerMethod handler =
+            ThrowingSupplier.of(() -> new HandlerMethod(this, "toString")).get();
 
-        assertThatThrownBy(() -> limit.preHandle(export, response, handler)).hasMessageContaining("503");
-        assertThat(limit.preHandle(admin, response, handler)).isTrue();
-
-        limit.afterCompletion(export, response, handler, null);
-        assertThat(limit.preHandle(export, response, handler)).isTrue();
+    @AfterEach
+    void leaveRequest() {
+        RequestContextHolder.resetRequestAttributes();
     }
 
     @Test
-    void requestBeyondTheShareOfTheHeapIsRejectedUntilAnotherHasEnded() throws Exception {
-        var limit = new ConcurrencyLimit(320L << 20, Duration.ZERO);
-        var request = new MockHttpServletRequest("GET", "/receipts");
-        request.addUserRole("ROLE_ADMIN");
-        var response = new MockHttpServletResponse();
-        var handler = new HandlerMethod(this, "toString");
-        for (int i = 0; i < 5; i++) {
-            limit.preHandle(request, response, handler);
+    void viewersLeaveRoomForAdministrators() {
+        var first = begin("GET", "VIEWER");
+        for (int i = 1; i < 6; i++) {
+            begin("GET", "VIEWER");
         }
 
-        assertThatThrownBy(() -> limit.preHandle(request, response, handler))
-                .isInstanceOf(ProblemException.class)
-                .hasMessageContaining("503");
-        assertThat(limit.preHandle(new MockHttpServletRequest("OPTIONS", "/events"), response, handler))
-                .isTrue();
+        assertThatThrownBy(() -> begin("GET", "VIEWER")).hasMessageContaining("503");
+        assertThatNoException().isThrownBy(() -> begin("GET", "ADMIN"));
 
+        end(first);
+        assertThatNoException().isThrownBy(() -> begin("GET", "VIEWER"));
+    }
+
+    @Test
+    void requestBeyondTheShareOfTheHeapIsRejectedUntilAnotherHasEnded() {
+        var first = begin("GET", "ADMIN");
+        for (int i = 1; i < 8; i++) {
+            begin("GET", "ADMIN");
+        }
+
+        for (int i = 0; i < 10; i++) { // A refused viewer must not keep the permit for viewers.
+            assertThatThrownBy(() -> begin("GET", "VIEWER"))
+                    .isInstanceOf(ProblemException.class)
+                    .hasMessageContaining("503");
+        }
+        assertThatNoException().isThrownBy(() -> begin("OPTIONS", "VIEWER"));
+
+        end(first);
+        assertThatNoException().isThrownBy(() -> begin("GET", "VIEWER"));
+    }
+
+    @Test
+    void onlyQueriesThatParseALargeTreeTakeTurns() {
+        byte[] dense = "{},".repeat(100_000).getBytes(StandardCharsets.UTF_8);
+        var first = begin("GET", "ADMIN");
+        ConcurrencyLimit.awaitTurnToParse(dense);
+        ConcurrencyLimit.awaitTurnToParse(dense);
+        begin("GET", "ADMIN");
+        ConcurrencyLimit.awaitTurnToParse(dense);
+
+        begin("POST", "ADMIN");
+        assertThatNoException().isThrownBy(() -> ConcurrencyLimit.awaitTurnToParse(dense));
+        begin("GET", "ADMIN");
+        assertThatNoException().isThrownBy(() -> ConcurrencyLimit.awaitTurnToParse(new byte[1 << 20]));
+        assertThatThrownBy(() -> ConcurrencyLimit.awaitTurnToParse(dense)).hasMessageContaining("503");
+
+        end(first);
+        begin("GET", "ADMIN");
+        assertThatNoException().isThrownBy(() -> ConcurrencyLimit.awaitTurnToParse(dense));
+    }
+
+    private MockHttpServletRequest begin(String method, String role) {
+        var request = new MockHttpServletRequest(method, "/receipts");
+        request.addUserRole("ROLE_" + role);
+        RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(request));
+        limit.preHandle(request, response, handler);
+        return request;
+    }
+
+    private void end(MockHttpServletRequest request) {
         limit.afterCompletion(request, response, handler, null);
-        assertThat(limit.preHandle(request, response, handler)).isTrue();
     }
 }
