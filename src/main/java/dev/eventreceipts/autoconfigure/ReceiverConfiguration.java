@@ -5,6 +5,7 @@ import dev.eventreceipts.support.database.JpaConnectionProvider;
 import dev.eventreceipts.support.database.JsonColumnMapper;
 import dev.eventreceipts.support.database.RepeatingRepositoryFactoryBean;
 import dev.eventreceipts.support.host.Schedulers;
+import dev.eventreceipts.support.query.SearchRepositoryBase;
 import jakarta.persistence.EntityManagerFactory;
 import java.time.Clock;
 import java.time.Duration;
@@ -40,6 +41,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
         basePackages = "dev.eventreceipts",
         bootstrapMode = BootstrapMode.DEFERRED,
         enableDefaultTransactions = false, // A transaction would add two round trips to each lookup.
+        repositoryBaseClass = SearchRepositoryBase.class,
         repositoryFactoryBeanClass = RepeatingRepositoryFactoryBean.class)
 @ComponentScan(
         basePackages = "dev.eventreceipts",
@@ -96,12 +98,16 @@ class ReceiverConfiguration {
         factory.setJpaPropertyMap(Map.of(
                 "hibernate.connection.provider_class",
                 new JpaConnectionProvider(dataSource),
+                "hibernate.criteria.plan_cache_enabled",
+                true,
                 "hibernate.hbm2ddl.auto",
                 "none",
                 "hibernate.jdbc.time_zone",
                 "UTC",
                 "hibernate.physical_naming_strategy",
                 PhysicalNamingStrategySnakeCaseImpl.class.getName(),
+                "hibernate.query.plan_cache_max_size",
+                200,
                 "hibernate.type.json_format_mapper",
                 JsonColumnMapper.class.getName(),
                 "jakarta.persistence.validation.mode",

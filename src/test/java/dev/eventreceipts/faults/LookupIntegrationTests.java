@@ -16,9 +16,12 @@ import java.net.URI;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -150,24 +153,56 @@ class LookupIntegrationTests {
                 .containsSubsequence("force_custom_plan", "event_receipts_rejection", "COMMIT");
     }
 
-    /** No statement returns more than 26 of these rows, which the page needs to see that another page follows. */
-    @Test
-    void listOfLargeRowsIsLoadedInParts() {
-        try {
-            for (int i = 0; i < 30; i++) {
-                deliver(EventBuilder.order().id("large-" + i));
+    /** Four of these rows fill a page. */
+    @ParameterizedTest
+    @CsvSource({
+        "/receipts?limit=200, event_receipts_receipt set projection",
+        "/receipts?subject=large, event_receipts_receipt set projection",
+        "/receipts?source=" + ReceiverClient.SOURCE + ", event_receipts_receipt set adaptations",
+        "/receipts?limit=10, event_receipts_event set dataschema"
+    })
+    void pageOfLargeRowsLoadsLittleMoreThanItShows(String path, String column) {
+        withLargeRows(column, ids -> {
+            long before = proxy.bytesOfRows();
+            Response page = running.client().withoutValidation().get(path);
+
+            assertThat(page.items()).hasSize(4);
+            assertThat(proxy.bytesOfRows() - before).isBetween(1_200_000L, 1_300_000L);
+
+            List<String> listed = new ArrayList<>(page.items().findValuesAsString("key"));
+            while (page.nextCursor().isPresent()) {
+                page = running.client().withoutValidation().get(path + "&cursor=" + page.at("/next"));
+                listed.addAll(page.items().findValuesAsString("key"));
             }
-            observer.update(
-                    "update event_receipts_event set subject = repeat('x', 50000) where event_id like 'large-%'");
-            int before = proxy.rows();
+            assertThat(listed)
+                    .map(key -> key.replaceFirst(".*:", ""))
+                    .startsWith(ids.reversed().toArray(String[]::new));
+        });
+    }
 
-            assertThat(running.client().get("/receipts").items()).hasSize(25);
+    @Test
+    void exportLoadsNoProjection() {
+        withLargeRows("event_receipts_receipt set projection", ids -> {
+            long before = proxy.bytesOfRows();
 
-            assertThat(proxy.rows() - before).isEqualTo(26);
+            assertThat(running.client().get("/events.jsonl").text()).contains(ids);
+
+            assertThat(proxy.bytesOfRows() - before).isLessThan(300_000);
+        });
+    }
+
+    /** Runs a test with the ids of 30 new events, whose rows have 300 KB in this column. */
+    private static void withLargeRows(String column, Consumer<List<String>> test) {
+        List<String> ids = Stream.generate(ReceiverClient::newId).limit(30).toList();
+        String events = "(select id from event_receipts_event where subject = 'large')";
+        try {
+            ids.forEach(id -> deliver(EventBuilder.order().id(id).subject("large")));
+            observer.update("update %s = json_build_object('text', repeat('x', 300000))::text where %s in %s"
+                    .formatted(column, column.startsWith("event_receipts_event") ? "id" : "event", events));
+            test.accept(ids);
         } finally {
-            observer.update("""
-                    delete from event_receipts_receipt
-                    where event in (select id from event_receipts_event where event_id like 'large-%')""");
+            observer.update("delete from event_receipts_receipt where event in " + events);
+            observer.update("delete from event_receipts_event where subject = 'large'");
         }
     }
 

@@ -7,50 +7,24 @@ import com.sun.net.httpserver.HttpServer;
 import dev.eventreceipts.fixtures.PackagedReceiver;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
-import dev.eventreceipts.fixtures.Together;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bodies within the size limit fit a heap of 512 MB, however many consumers read their events. */
+/** Bodies within the size limit fit a small heap, however many consumers read their events. */
 class ManyConsumersFaultTests {
 
     @TempDir
     Path directory;
-
-    @Test
-    void largeDeliveriesNeitherEndTheProcessNorStopOrdinaryOnes() throws Exception {
-        try (Database database = new Database(directory.resolve("postgres"))) {
-            Map<String, String> environment = new HashMap<>(Database.environment(database.port()));
-            environment.put("JAVA_TOOL_OPTIONS", "-Xmx512m -XX:+ExitOnOutOfMemoryError");
-            writeContracts();
-            try (PackagedReceiver receiver = PackagedReceiver.start(directory, environment)) {
-                ReceiverClient client = receiver.client().withoutValidation();
-
-                sendTogether(client, 32, () -> batch(1, "fifty", "x".repeat(250_000)));
-                sendTogether(client, 32, () -> batch(1, "fifty", "x".repeat(1_040_000)));
-                sendTogether(client, 24, () -> batch(2_800, "ten", "x"));
-
-                Response response = send(client, batch(2_800, "fifty", "x"));
-                assertThat(response.status()).isEqualTo(200);
-                assertThat(response.items())
-                        .hasSize(2_800)
-                        .allMatch(item -> item.get("effect").asBoolean());
-            }
-        }
-    }
 
     /** Each consumer parses the event when it sends it, and the tree has many times the size of this data. */
     @Test
@@ -87,37 +61,6 @@ class ManyConsumersFaultTests {
         } finally {
             target.stop(0);
         }
-    }
-
-    private void writeContracts() throws IOException {
-        Path contracts = Files.createDirectory(directory.resolve("contracts"));
-        Files.writeString(contracts.resolve("one.yaml"), "{ id: one, types: [one] }");
-        for (int i = 0; i < 50; i++) {
-            Files.writeString(
-                    contracts.resolve("c" + i + ".yaml"),
-                    "{ id: c%s, types: [%s], reads: [{ field: t, type: string }] }"
-                            .formatted(i, i < 10 ? "fifty, ten" : "fifty"));
-        }
-    }
-
-    /** One further thread sends ordinary events until all large requests are answered. */
-    private static void sendTogether(ReceiverClient client, int requests, Supplier<String> bodies)
-            throws InterruptedException {
-        AtomicInteger unanswered = new AtomicInteger(requests);
-        List<Integer> statuses = Together.times(requests + 1, thread -> {
-            if (thread == requests) {
-                while (unanswered.get() > 0) {
-                    assertThat(send(client, batch(1, "one", "x")).status()).isEqualTo(200);
-                }
-                return 200;
-            }
-            try {
-                return send(client, bodies.get()).status();
-            } finally {
-                unanswered.decrementAndGet();
-            }
-        });
-        assertThat(statuses.subList(0, requests)).isSubsetOf(200, 503).contains(200);
     }
 
     private static Response send(ReceiverClient client, String batch) {

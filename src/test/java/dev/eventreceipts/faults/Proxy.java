@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ final class Proxy implements AutoCloseable {
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final AtomicInteger toSwallow = new AtomicInteger();
     private final AtomicInteger swallowed = new AtomicInteger();
-    private final AtomicInteger rows = new AtomicInteger();
+    private final AtomicLong bytesOfRows = new AtomicLong();
     private volatile String statementToSwallow = "";
     private volatile @Nullable List<String> roundTrips;
     private volatile Network network = Network.UP;
@@ -89,9 +90,9 @@ final class Proxy implements AutoCloseable {
         return recorded;
     }
 
-    /** How many rows the database has sent so far. */
-    int rows() {
-        return rows.get();
+    /** The size of the rows that the database has sent so far. */
+    long bytesOfRows() {
+        return bytesOfRows.get();
     }
 
     int swallowed() {
@@ -154,7 +155,7 @@ final class Proxy implements AutoCloseable {
                     int length = input.readInt();
                     byte[] content = input.readNBytes(length - Integer.BYTES);
                     if (!requests && type == 'D') {
-                        rows.incrementAndGet();
+                        bytesOfRows.addAndGet(length);
                     }
                     if (requests) {
                         watch(type, content);

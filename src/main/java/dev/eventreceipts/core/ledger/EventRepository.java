@@ -1,6 +1,5 @@
 package dev.eventreceipts.core.ledger;
 
-import dev.eventreceipts.support.query.Position;
 import dev.eventreceipts.support.query.Search;
 import dev.eventreceipts.support.query.SearchRepository;
 import java.util.UUID;
@@ -11,11 +10,11 @@ public interface EventRepository extends Repository<RecordedEvent, UUID>, Search
 
     /** The events that a replay has recorded, by the time of their first delivery. */
     default Search<RecordedEvent> searchReplayed() {
-        return new Search<>(this, "arrivedAt", event -> new Position(event.arrivedAt(), event.eventKey()));
+        return new Search<>(this, "arrivedAt", RecordedEvent::eventKey);
     }
 
     /** All events, by their keys, which begin with the time at which they were recorded. */
     default Search<RecordedEvent> search() {
-        return new Search<>(this, null, event -> new Position(event.storedAt(), event.eventKey()));
+        return new Search<>(this, "receivedAt", RecordedEvent::eventKey).sortedById();
     }
 }

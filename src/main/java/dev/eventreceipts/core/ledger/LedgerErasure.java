@@ -5,7 +5,7 @@ import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.Rows;
 import dev.eventreceipts.support.database.SqlWriter;
-import dev.eventreceipts.support.query.Sized;
+import dev.eventreceipts.support.query.Search;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -55,7 +55,7 @@ public class LedgerErasure {
 
     /**
      * Returns up to {@code limit} events before a key, newest first. It returns fewer if their data reaches the
-     * {@linkplain Sized#MAX_PAYLOAD_BYTES limit for payloads}.
+     * {@linkplain Search#MAX_PAYLOAD_BYTES limit for payloads}.
      */
     public List<StoredEvent> findEventsBefore(UUID eventKey, int limit) {
         String select = """
@@ -65,7 +65,7 @@ public class LedgerErasure {
                     from (select * from event_receipts_event where id < ? order by id desc limit ?) e) measured
                 where coalesce(bytes_before, 0) < ? order by id desc""";
         return writer.sql(select.formatted(COLUMNS))
-                .params(eventKey, limit, Sized.MAX_PAYLOAD_BYTES)
+                .params(eventKey, limit, Search.MAX_PAYLOAD_BYTES)
                 .query(new SimplePropertyRowMapper<>(StoredEvent.class))
                 .list();
     }

@@ -1,7 +1,6 @@
 package dev.eventreceipts.core.ledger;
 
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
-import dev.eventreceipts.support.query.Position;
 import dev.eventreceipts.support.query.Search;
 import dev.eventreceipts.support.query.SearchRepository;
 import java.time.Duration;
@@ -43,7 +42,6 @@ public interface ReceiptRepository
 
     /** All receipts, by the time of their recording. */
     default Search<StoredReceipt> search() {
-        return new Search<>(this, "recordedAt", receipt -> new Position(receipt.recordedAt(), receipt.id()))
-                .measuredBy(StoredReceipt.LARGE_ATTRIBUTES);
+        return new Search<>(this, "recordedAt", StoredReceipt::id);
     }
 }

@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.ledger;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.StrictJson;
@@ -9,7 +10,7 @@ import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.query.Conditions;
-import dev.eventreceipts.support.query.Sized;
+import dev.eventreceipts.support.web.ConcurrencyLimit;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
@@ -25,6 +26,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.Immutable;
@@ -34,12 +36,13 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.node.MissingNode;
+import tools.jackson.databind.node.NullNode;
 
 /** An event as received, stored once for all consumers that recorded exactly this content. */
 @Entity
 @Immutable
 @Table(name = "event_receipts_event")
-public class RecordedEvent implements Sized {
+public class RecordedEvent {
 
     /**
      * The interval between the timestamps of events that arrive together. It leaves one microsecond free between two
@@ -77,7 +80,18 @@ public class RecordedEvent implements Sized {
 
     /** The size of the data. PostgreSQL knows it without reading the data. */
     @Formula("coalesce(octet_length({alias}.data), 0)")
-    private long dataBytes;
+    @SuppressWarnings("UnusedVariable")
+    private long payloadBytes;
+
+    /** The size by which a {@code Search} limits its pages. */
+    @Formula("""
+            coalesce(octet_length({alias}.source), 0) + coalesce(octet_length({alias}.event_id), 0)
+            + coalesce(octet_length({alias}.type), 0) + coalesce(octet_length({alias}.subject), 0)
+            + coalesce(octet_length({alias}.event_time), 0) + coalesce(octet_length({alias}.dataschema), 0)
+            + coalesce(octet_length({alias}.datacontenttype), 0) + coalesce(octet_length({alias}.extensions), 0)
+            + coalesce(octet_length({alias}.schema_version), 0) + coalesce(octet_length({alias}.record_key), 0)""")
+    @SuppressWarnings("UnusedVariable")
+    private long bytes;
 
     @OneToOne(fetch = FetchType.LAZY, optional = false)
     @JoinColumn(name = "id", insertable = false, updatable = false)
@@ -136,7 +150,6 @@ public class RecordedEvent implements Sized {
         this.content.id = id;
         this.content.data = row.getBytes("data");
         this.content.request = row.getString("request");
-        this.dataBytes = content.data == null ? 0 : content.data.length;
     }
 
     /**
@@ -264,22 +277,26 @@ public class RecordedEvent implements Sized {
         return new EventSummary(source, eventId, type, subject);
     }
 
-    @Override
-    public long length() {
+    long length() {
         byte[] data = loadedData();
-        return Sized.lengthOf(
-                        source, eventId, type, subject, time, dataschema, datacontenttype, extensions, schemaVersion)
+        return Stream.of(source, eventId, type, subject, time, dataschema, datacontenttype, extensions, schemaVersion)
+                        .mapToLong(text -> text == null ? 0 : text.length())
+                        .sum()
                 + (data == null ? 0 : data.length);
-    }
-
-    @Override
-    public long payloadBytes() {
-        return dataBytes;
     }
 
     /** The event as it was when it was recorded. */
     public ValidEvent toValidEvent() {
-        byte[] data = data();
+        ConcurrencyLimit.awaitTurnToParse(data());
+        return toValidEvent(parseData(data(), dataIsJson));
+    }
+
+    /** The event as one line of JSON. Its data is not parsed, because the writer only asks whether it is JSON. */
+    public byte[] toJson() {
+        return CloudEventWriter.toJson(toValidEvent(dataIsJson ? NullNode.getInstance() : MissingNode.getInstance()));
+    }
+
+    private ValidEvent toValidEvent(JsonNode json) {
         return new ValidEvent(
                 eventId,
                 source,
@@ -289,8 +306,8 @@ public class RecordedEvent implements Sized {
                 dataschema,
                 datacontenttype,
                 parseExtensions(extensions),
-                data,
-                parseData(data, dataIsJson),
+                data(),
+                json,
                 parseVersion(schemaVersion),
                 versionFromExtension,
                 recordKey,

@@ -2,7 +2,6 @@ package dev.eventreceipts.core.ledger;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.support.database.SqlValues;
-import dev.eventreceipts.support.query.Sized;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.Id;
@@ -12,10 +11,8 @@ import jakarta.persistence.Table;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
-import org.hibernate.Hibernate;
 import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.Immutable;
 import org.jspecify.annotations.Nullable;
@@ -26,22 +23,7 @@ import org.jspecify.annotations.Nullable;
 @Entity
 @Immutable
 @Table(name = "event_receipts_receipt")
-public class StoredReceipt implements Sized {
-
-    /** The attributes whose size a producer decides, including those of the event. */
-    static final List<String> LARGE_ATTRIBUTES = List.of(
-            "projection",
-            "adaptations",
-            "event.source",
-            "event.eventId",
-            "event.type",
-            "event.subject",
-            "event.time",
-            "event.dataschema",
-            "event.datacontenttype",
-            "event.extensions",
-            "event.schemaVersion",
-            "event.recordKey");
+public class StoredReceipt {
 
     @Id
     private UUID id;
@@ -69,6 +51,11 @@ public class StoredReceipt implements Sized {
      */
     @Formula("(select " + MessageTable.OUTCOME_SQL + " from event_receipts_outbox m where m.receipt = id)")
     private @Nullable String messageOutcome;
+
+    /** The size by which a {@code Search} limits its pages. */
+    @Formula("coalesce(octet_length({alias}.projection), 0) + coalesce(octet_length({alias}.adaptations), 0)")
+    @SuppressWarnings("UnusedVariable")
+    private long bytes;
 
     @SuppressWarnings("NullAway.Init")
     protected StoredReceipt() {}
@@ -189,14 +176,8 @@ public class StoredReceipt implements Sized {
         return view().href();
     }
 
-    @Override
+    /** About how many characters and bytes the receipt and its event have in memory. Both must have been loaded. */
     public long length() {
-        return Sized.lengthOf(projection, adaptations) + (Hibernate.isInitialized(event) ? event.length() : 0);
-    }
-
-    /** The event must have been loaded with the receipt. */
-    @Override
-    public long payloadBytes() {
-        return event.payloadBytes();
+        return projection.length() + Objects.toString(adaptations, "").length() + event.length();
     }
 }

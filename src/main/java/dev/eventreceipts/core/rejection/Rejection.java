@@ -10,7 +10,7 @@ import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.cloudevent.ViolationView;
 import dev.eventreceipts.core.cloudevent.WebhookContext;
 import dev.eventreceipts.support.query.Conditions;
-import dev.eventreceipts.support.query.Sized;
+import dev.eventreceipts.support.web.ConcurrencyLimit;
 import dev.eventreceipts.support.web.Links;
 import jakarta.persistence.CascadeType;
 import jakarta.persistence.Column;
@@ -31,6 +31,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
+import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.Immutable;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.jpa.domain.Specification;
@@ -45,7 +46,7 @@ import tools.jackson.databind.json.JsonMapper;
 @Immutable
 @Table(name = "event_receipts_rejection")
 @SuppressWarnings("UnusedVariable") // Queries read the fields.
-public class Rejection implements Sized {
+public class Rejection {
 
     /** The {@link #lastTryReason} if the automatic replay has left the event out, because a later one has run. */
     public static final String OVERTAKEN = "overtaken";
@@ -71,7 +72,10 @@ public class Rejection implements Sized {
     private @Nullable String subject;
     private @Nullable String schemaVersion;
     private @Nullable String producer;
-    private long size;
+
+    @Column(name = "size")
+    private long payloadBytes;
+
     private long cause;
     private long sourceHash;
     private boolean unhandled;
@@ -88,6 +92,12 @@ public class Rejection implements Sized {
 
     private @Nullable Instant lastTriedAt;
     private @Nullable String lastTryReason;
+
+    /** The size by which a {@code Search} limits its pages. */
+    @Formula("""
+            coalesce(octet_length({alias}.violations), 0) + coalesce(octet_length({alias}.source), 0)
+            + coalesce(octet_length({alias}.event_id), 0) + coalesce(octet_length({alias}.subject), 0)""")
+    private long bytes;
 
     @OneToOne(fetch = FetchType.LAZY, optional = false, cascade = CascadeType.DETACH)
     @JoinColumn(name = "id", insertable = false, updatable = false)
@@ -109,10 +119,6 @@ public class Rejection implements Sized {
 
         @SuppressWarnings("NullAway.Init")
         protected Input() {}
-
-        long length() {
-            return (long) headers.length() + body.length + (webhookContext == null ? 0 : webhookContext.length());
-        }
 
         Delivery delivery() {
             List<Header> lines = List.of(JsonMapper.shared().readValue(headers, Header[].class));
@@ -254,15 +260,9 @@ public class Rejection implements Sized {
         return Links.to("/rejections/" + id);
     }
 
-    @Override
-    public long length() {
-        return Sized.lengthOf(violations, source, eventId, subject)
-                + (Hibernate.isInitialized(input) ? input.length() : 0);
-    }
-
-    @Override
+    /** The size of the input, even if that is not loaded. */
     public long payloadBytes() {
-        return size;
+        return payloadBytes;
     }
 
     /** Whether the input was one valid event when it was rejected. */
@@ -272,7 +272,9 @@ public class Rejection implements Sized {
 
     /** The input as received, for a replay. */
     public Delivery delivery() {
-        return input.delivery();
+        Delivery delivery = input.delivery();
+        ConcurrencyLimit.awaitTurnToParse(delivery.body());
+        return delivery;
     }
 
     /** Whether the rejected event has this type. Only the beginning of a very long type is compared. */

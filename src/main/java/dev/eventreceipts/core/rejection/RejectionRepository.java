@@ -1,6 +1,5 @@
 package dev.eventreceipts.core.rejection;
 
-import dev.eventreceipts.support.query.Position;
 import dev.eventreceipts.support.query.Search;
 import dev.eventreceipts.support.query.SearchRepository;
 import java.util.Collection;
@@ -23,6 +22,6 @@ public interface RejectionRepository extends Repository<Rejection, UUID>, Search
 
     /** All rejections, by the time at which they were first seen. */
     default Search<Rejection> search() {
-        return new Search<>(this, "firstSeenAt", rejection -> new Position(rejection.firstSeenAt(), rejection.id()));
+        return new Search<>(this, "firstSeenAt", Rejection::id);
     }
 }

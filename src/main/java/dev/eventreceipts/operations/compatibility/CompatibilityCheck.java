@@ -237,8 +237,8 @@ class CompatibilityCheck {
     /** Tries each event once, however many consumers have a receipt for it. */
     private void addReceipts(List<UUID> ids, Filter filter, Comparison comparison) {
         Set<Long> tried = new HashSet<>();
-        for (int start = 0; start < ids.size(); start += Search.ROWS_IN_MEMORY) {
-            List<UUID> some = ids.subList(start, Math.min(ids.size(), start + Search.ROWS_IN_MEMORY));
+        for (int start = 0; start < ids.size(); start += Search.PAYLOADS_MEASURED) {
+            List<UUID> some = ids.subList(start, Math.min(ids.size(), start + Search.PAYLOADS_MEASURED));
             Search<StoredReceipt> search = receipts.search().among(some).withPayloads("event.content");
             search.stream().filter(filter::matches).forEach(receipt -> {
                 RecordedEvent event = receipt.event();

@@ -110,7 +110,7 @@ class MessageController {
     @GetMapping("/messages")
     @Operation(summary = "Messages to targets, the latest change first; by default, the unfinished ones")
     Page<MessageView> listMessages(MessageFilter filter, Paging paging) {
-        return messageSearch.find(filter, paging, "receipt.event").map(OutboxMessage::view);
+        return messageSearch.find(filter, paging).map(OutboxMessage::view);
     }
 
     @GetMapping("/messages/{id}")

@@ -49,14 +49,12 @@ public class MessageSearch {
     }
 
     /**
-     * A page of the messages that match, the latest change first. Each state has its own query, so the page is read
-     * from one snapshot, in which no message changes its state.
-     *
-     * @param fetch the associations to load with the messages
+     * A page of the messages that match, with their receipts and events, the latest change first. Each state has its
+     * own query, so the page is read from one snapshot, in which no message changes its state.
      */
-    public Page<OutboxMessage> find(MessageFilter filter, Paging paging, String... fetch) {
-        return database.inSnapshot(
-                () -> search(filter, filter.outcomes()).fetching(fetch).read(paging));
+    public Page<OutboxMessage> find(MessageFilter filter, Paging paging) {
+        return database.inSnapshot(() ->
+                search(filter, filter.outcomes()).fetching("receipt.event").read(paging));
     }
 
     Search<OutboxMessage> search(MessageFilter filter, List<EventOutcome> outcomes) {

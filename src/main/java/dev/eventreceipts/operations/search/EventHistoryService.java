@@ -10,9 +10,13 @@ import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
+import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.query.Paging;
+import dev.eventreceipts.support.query.Search;
+import dev.eventreceipts.support.web.ConcurrencyLimit;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -25,11 +29,11 @@ import org.springframework.stereotype.Service;
 @Service
 public class EventHistoryService {
 
-    /**
-     * The size to which an event's history is limited, because a producer can send thousands of different events with
-     * one id.
-     */
-    private static final Paging LARGEST_PAGE = Paging.first(Paging.MAX_LIMIT);
+    /** The most receipts or rejections in a history. A producer can send thousands of different events with one id. */
+    private static final int MAX_ROWS = 200;
+
+    /** The most pages of either. Each has about a megabyte, or one larger row. */
+    private static final int MAX_PAGES = 25;
 
     private final ReceiptRepository receipts;
     private final RejectionRepository rejections;
@@ -112,19 +116,24 @@ public class EventHistoryService {
     }
 
     private List<StoredReceipt> findReceipts(String source, String id) {
-        return receipts.search()
+        return readNewest(receipts.search()
                 .among(ledgerQueries.isOfEvents(List.of(Ids.lowest(source, id))))
                 .where(RecordedEvent.isAbout("event.", source, id))
-                .fetching("event")
-                .read(LARGEST_PAGE)
-                .items();
+                .fetching("event"));
     }
 
     private List<Rejection> findRejections(String source, String id) {
-        return rejections
-                .search()
-                .where(RecordedEvent.isAbout("", source, id))
-                .read(LARGEST_PAGE)
-                .items();
+        return readNewest(rejections.search().where(RecordedEvent.isAbout("", source, id)));
+    }
+
+    private static <T> List<T> readNewest(Search<T> search) {
+        Page<T> page = search.read(Paging.first(MAX_ROWS));
+        List<T> rows = new ArrayList<>(page.items());
+        for (int pages = 1; pages < MAX_PAGES && rows.size() < MAX_ROWS && page.next() != null; pages++) {
+            ConcurrencyLimit.awaitTurn();
+            page = search.read(new Paging(MAX_ROWS - rows.size(), page.next()));
+            rows.addAll(page.items());
+        }
+        return rows;
     }
 }

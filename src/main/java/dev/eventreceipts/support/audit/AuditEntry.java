@@ -8,6 +8,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.time.Instant;
 import java.util.UUID;
+import org.hibernate.annotations.Formula;
 import org.hibernate.annotations.Immutable;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,11 @@ public class AuditEntry {
 
     /** Such as {@code dismissed}, or the reason why a replay was rejected. */
     private String outcome;
+
+    /** The size by which a {@code Search} limits its pages. */
+    @Formula("coalesce(octet_length({alias}.reason), 0) + coalesce(octet_length({alias}.outcome), 0)")
+    @SuppressWarnings("UnusedVariable")
+    private long bytes;
 
     @SuppressWarnings("NullAway.Init")
     protected AuditEntry() {}

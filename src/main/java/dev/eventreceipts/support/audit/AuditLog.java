@@ -1,6 +1,5 @@
 package dev.eventreceipts.support.audit;
 
-import dev.eventreceipts.support.query.Position;
 import dev.eventreceipts.support.query.Search;
 import dev.eventreceipts.support.query.SearchRepository;
 import java.util.UUID;
@@ -41,6 +40,6 @@ public interface AuditLog extends Repository<AuditEntry, UUID>, SearchRepository
 
     /** All entries, sorted by time. */
     default Search<AuditEntry> search() {
-        return new Search<>(this, "at", entry -> new Position(entry.at(), entry.id()));
+        return new Search<>(this, "at", AuditEntry::id);
     }
 }

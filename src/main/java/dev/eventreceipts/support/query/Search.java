@@ -1,6 +1,8 @@
 package dev.eventreceipts.support.query;
 
 import dev.eventreceipts.support.host.Deadline;
+import dev.eventreceipts.support.query.RowQuery.Content;
+import dev.eventreceipts.support.query.RowQuery.Row;
 import jakarta.persistence.criteria.Expression;
 import jakarta.persistence.criteria.Path;
 import jakarta.persistence.criteria.Subquery;
@@ -8,20 +10,20 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.hibernate.query.criteria.HibernateCriteriaBuilder;
-import org.hibernate.query.criteria.JpaCriteriaQuery;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Sort;
 import org.springframework.data.domain.Sort.Direction;
 import org.springframework.data.jpa.domain.Specification;
+import org.springframework.data.jpa.repository.query.QueryUtils;
 
 /**
  * Reads the rows of a table page by page. Listings, exports and jobs all page this way. Describe the search, and then
@@ -38,45 +40,50 @@ import org.springframework.data.jpa.domain.Specification;
  * {@linkplain #inSlices examines} one bounded range of rows, a {@link Slice}, at a time. After half a second it returns
  * what it has found, with a cursor to continue.
  *
+ * <p>A page is also limited in bytes, but has at least one row. A {@link RowQuery} measures the rows, and loads the
+ * small ones. A further statement loads those large rows that fit into the page.
+ *
  * <p>A statement that reads rows by their keys, or a list without a filter, takes one round trip. Any other statement
  * needs a transaction for its {@linkplain SearchRepository#withCustomPlans custom plan}.
  */
 public final class Search<T> {
 
-    /** How many rows of unknown size one statement loads without their payloads. */
-    public static final int ROWS_IN_MEMORY = 25;
+    /**
+     * The total size of payloads at which a page ends. A parsed payload needs twenty times its size in memory, and a
+     * replay parses it several times.
+     */
+    public static final long MAX_PAYLOAD_BYTES = 256 * 1024;
 
-    /** A page gets no further rows once it has this many characters. */
-    private static final long MAX_PAGE_LENGTH = 1_000_000;
+    /** How many rows with payloads one statement measures. H2 reads a payload to measure it. */
+    public static final int PAYLOADS_MEASURED = 25;
 
     private static final Duration TIME_LIMIT = Duration.ofMillis(500);
 
     private final SearchRepository<T> searchRepository;
-    private final @Nullable String timeAttribute;
-    private final Function<T, Position> positionOf;
+    private final String timeAttribute;
+    private final Function<T, UUID> idOf;
 
+    private boolean isSortedById;
     private Direction direction = Direction.DESC;
     private Specification<T> filter = Specification.unrestricted();
     private boolean isFiltered;
     private @Nullable Specification<T> keys;
-    private List<String> largeAttributes = List.of();
     private @Nullable Instant from;
     private @Nullable Instant to;
-    private List<String> associations = List.of();
+    private String association = "";
+    private Content content = Content.SMALL_ENTITY;
     private @Nullable String payload;
     private Slice.Finder slices = (_, _) -> Slice.ALL;
 
     /**
      * A search for all rows of a table.
      *
-     * @param timeAttribute the attribute to sort by; null if the ids begin with the time, and so are sorted by it
-     * @param positionOf returns the time and the id of a row
+     * @param timeAttribute the attribute to sort by
      */
-    public Search(
-            SearchRepository<T> searchRepository, @Nullable String timeAttribute, Function<T, Position> positionOf) {
+    public Search(SearchRepository<T> searchRepository, String timeAttribute, Function<T, UUID> idOf) {
         this.searchRepository = searchRepository;
         this.timeAttribute = timeAttribute;
-        this.positionOf = positionOf;
+        this.idOf = idOf;
     }
 
     public Search<T> where(Specification<T> condition) {
@@ -89,17 +96,13 @@ public final class Search<T> {
     public Search<T> between(@Nullable Instant from, @Nullable Instant to) {
         this.from = from;
         this.to = to;
-        filter = filter.and(Conditions.between(Objects.requireNonNull(timeAttribute), from, to));
+        filter = filter.and(Conditions.between(timeAttribute, from, to));
         return this;
     }
 
-    /**
-     * Lets a list without a filter load a whole page with one statement, if the database finds that its rows are small.
-     *
-     * @param largeAttributes the paths of all texts and byte arrays that may be large
-     */
-    public Search<T> measuredBy(List<String> largeAttributes) {
-        this.largeAttributes = largeAttributes;
+    /** Sorts by the ids alone, which must begin with the time. */
+    public Search<T> sortedById() {
+        isSortedById = true;
         return this;
     }
 
@@ -109,20 +112,20 @@ public final class Search<T> {
     }
 
     /**
-     * Loads each row's payload, and ends a page when it {@linkplain Sized#reachPayloadLimit reaches the limit for
-     * payloads}. The rows are measured before their payloads are loaded, so a page has at most one large payload.
+     * Loads each row's payload, and ends a page when it reaches {@link #MAX_PAYLOAD_BYTES}. The rows are measured
+     * before their payloads are loaded, so a page has at most one large payload.
      *
-     * @param association the path to the payload of a {@link Sized} row
+     * @param path such as {@code event.content}
      */
-    public Search<T> withPayloads(String association) {
-        payload = association;
-        int dot = association.lastIndexOf('.');
-        return dot < 0 ? this : fetching(association.substring(0, dot));
+    public Search<T> withPayloads(String path) {
+        payload = path;
+        content = Content.SIZES;
+        return fetching(path.substring(0, Math.max(0, path.lastIndexOf('.'))));
     }
 
-    /** Loads these associations with each row. For a payload, use {@link #withPayloads}. */
-    public Search<T> fetching(String... associations) {
-        this.associations = List.of(associations);
+    /** Loads the association with this path with each row. For a payload, use {@link #withPayloads}. */
+    public Search<T> fetching(String path) {
+        association = path;
         return this;
     }
 
@@ -173,27 +176,39 @@ public final class Search<T> {
     }
 
     /**
-     * Reads one page. A page may be short or empty even though a next page exists, if its rows are {@link Sized large}
-     * or if the search has reached its time limit of half a second.
+     * Reads one page. A page may be short or empty even though a next page exists, if its rows are large or if the
+     * search has reached its time limit of half a second.
      */
     public Page<T> read(Paging paging) {
-        Deadline deadline = Deadline.after(TIME_LIMIT);
-        List<T> page = new ArrayList<>();
-        Position next = findStart(paging.cursor());
-        do {
-            Slice slice = slices.findAfter(next, direction);
-            Position lastRow = fill(page, paging.size(), slice, next);
-            next = lastRow != null ? lastRow : slice.end();
-            if (next == null || isBeyondPeriod(next)) {
-                return new Page<>(loadPayloads(page), null);
-            }
-        } while (!isFull(page, paging.size()) && !deadline.hasPassed());
-        return new Page<>(loadPayloads(page), next.toString());
+        Page<Row> page = findRows(paging);
+        return new Page<>(load(page.items()), page.next());
     }
 
     /** Reads all pages, each when it is needed. No transaction stays open between them. */
     public Stream<List<T>> pages() {
-        Function<@Nullable String, Page<T>> readAt = cursor -> read(new Paging(Paging.MAX_LIMIT, cursor));
+        return pagesOfRows().map(this::load);
+    }
+
+    /** The rows of all {@link #pages}. */
+    public Stream<T> stream() {
+        return pages().flatMap(List::stream);
+    }
+
+    /** The id of a row, and that of the row to which it refers. */
+    public record Reference(UUID id, UUID target) {}
+
+    /** Like {@link #pages}, but loads only ids: that of each row, and that of its association with this path. */
+    public Stream<List<Reference>> pagesOfReferences(String path) {
+        association = path;
+        content = Content.REFERENCE;
+        return pagesOfRows()
+                .map(rows -> rows.stream()
+                        .map(row -> new Reference(row.position().id(), (UUID) Objects.requireNonNull(row.value())))
+                        .toList());
+    }
+
+    private Stream<List<Row>> pagesOfRows() {
+        Function<@Nullable String, Page<Row>> readAt = cursor -> findRows(new Paging(Paging.MAX_LIMIT, cursor));
         return Stream.iterate(
                         Optional.of(readAt.apply(null)),
                         Optional::isPresent,
@@ -201,9 +216,19 @@ public final class Search<T> {
                 .map(page -> page.orElseThrow().items());
     }
 
-    /** The rows of all {@link #pages}. */
-    public Stream<T> stream() {
-        return pages().flatMap(List::stream);
+    private Page<Row> findRows(Paging paging) {
+        Deadline deadline = Deadline.after(TIME_LIMIT);
+        List<Row> page = new ArrayList<>();
+        Position next = findStart(paging.cursor());
+        do {
+            Slice slice = slices.findAfter(next, direction);
+            Position lastRow = fill(page, paging.size(), slice, next);
+            next = lastRow != null ? lastRow : slice.end();
+            if (next == null || isBeyondPeriod(next)) {
+                return new Page<>(page, null);
+            }
+        } while (!isFull(page, paging.size()) && !deadline.hasPassed());
+        return new Page<>(page, next.toString());
     }
 
     private Position findStart(@Nullable String cursor) {
@@ -221,62 +246,66 @@ public final class Search<T> {
     }
 
     /**
-     * Adds the rows of a {@link Slice} that match the filter to the page, a few at a time, until the page is full.
+     * Adds the rows of a {@link Slice} that match the filter to the page, until the page is full.
      *
      * @return the position of the last row that was added; null if the slice has no more matching rows
      */
-    private @Nullable Position fill(List<T> page, int size, Slice slice, Position start) {
-        List<T> all =
-                size > ROWS_IN_MEMORY && page.isEmpty() && canMeasure(slice) ? loadIfSmall(start, size + 1) : List.of();
-        if (!all.isEmpty()) {
-            page.addAll(all.subList(0, Math.min(size, all.size())));
-            return all.size() > size ? positionOf.apply(all.get(size - 1)) : null;
-        }
+    private @Nullable Position fill(List<Row> page, int size, Slice slice, Position start) {
         Position last = start;
         while (!isFull(page, size)) {
-            int wanted = Math.min(size - page.size(), ROWS_IN_MEMORY);
-            List<T> rows = loadFrom(slice, filter.and(isAfter(last)), wanted + 1);
+            int wanted = Math.min(size - page.size(), payload == null ? size : PAYLOADS_MEASURED);
+            List<Row> rows = findRowsOf(slice, filter.and(isAfter(last)), wanted + 1);
             int added = 0;
-            while (added < Math.min(wanted, rows.size()) && !reachesPayloadLimit(page)) {
+            while (added < Math.min(wanted, rows.size()) && !isFull(page, size)) {
                 page.add(rows.get(added++));
             }
             if (added == rows.size()) {
                 return null;
             }
-            last = positionOf.apply(rows.get(added - 1));
+            last = page.getLast().position();
         }
         return last;
     }
 
-    private boolean isFull(List<T> page, int size) {
-        long length = page.stream()
-                .mapToLong(row -> row instanceof Sized sized ? sized.length() : 0)
-                .sum();
-        return page.size() == size || length >= MAX_PAGE_LENGTH || reachesPayloadLimit(page);
-    }
-
-    private boolean reachesPayloadLimit(List<T> page) {
-        return payload != null
-                && Sized.reachPayloadLimit(page.stream().map(Sized.class::cast).toList());
-    }
-
-    /** Loads the rows of a page again with their payloads. A row that has been deleted in between is left out. */
-    private List<T> loadPayloads(List<T> page) {
-        if (payload == null || page.isEmpty()) {
-            return page;
+    private static boolean isFull(List<Row> page, int size) {
+        long bytes = 0;
+        long payloadBytes = 0;
+        for (Row row : page) {
+            bytes += row.bytes();
+            payloadBytes += row.payloadBytes();
         }
-        List<String> fetched = List.of(payload);
-        Function<T, UUID> idOf = positionOf.andThen(Position::id);
-        List<UUID> ids = page.stream().map(idOf).toList();
-        List<T> rows = searchRepository.findBy(
-                Conditions.<T>idIn(ids), query -> query.project(fetched).all());
-        return rows.stream()
-                .sorted(Comparator.comparing(idOf.andThen(ids::indexOf)))
+        return page.size() == size || bytes >= RowQuery.MAX_PAGE_BYTES || payloadBytes >= MAX_PAYLOAD_BYTES;
+    }
+
+    /** Loads those rows of a page that were only measured. A row that has been deleted in between is left out. */
+    @SuppressWarnings("unchecked")
+    private List<T> load(List<Row> page) {
+        List<UUID> missing = page.stream()
+                .filter(row -> row.value() == null)
+                .map(row -> row.position().id())
+                .toList();
+        Map<UUID, T> loaded = new HashMap<>();
+        if (!missing.isEmpty()) {
+            String path = Objects.requireNonNullElse(payload, association);
+            searchRepository
+                    .findBy(Conditions.<T>idIn(missing), query -> (path.isEmpty() ? query : query.project(path)).all())
+                    .forEach(entity -> loaded.put(idOf.apply(entity), entity));
+        }
+        return page.stream()
+                .map(row -> row.value() == null ? loaded.get(row.position().id()) : (T) row.value())
+                .filter(Objects::nonNull)
                 .toList();
     }
 
     private Sort sort() {
-        return timeAttribute == null ? Sort.by(direction, "id") : Sort.by(direction, timeAttribute, "id");
+        return isSortedById ? Sort.by(direction, "id") : Sort.by(direction, timeAttribute, "id");
+    }
+
+    private Specification<T> sorted(Specification<T> condition) {
+        return (row, query, criteria) -> {
+            query.orderBy(QueryUtils.toOrders(sort(), row, criteria));
+            return condition.toPredicate(row, query, criteria);
+        };
     }
 
     /**
@@ -287,7 +316,7 @@ public final class Search<T> {
     private Specification<T> sortedLast(Specification<T> condition) {
         return (row, query, criteria) -> {
             Subquery<Object> first = query.subquery(Object.class);
-            first.select(first.correlate(row).get(timeAttribute == null ? "id" : timeAttribute));
+            first.select(first.correlate(row).get(isSortedById ? "id" : timeAttribute));
             query.orderBy(Stream.<Expression<?>>of(first, row.get("id"))
                     .map(value -> direction.isAscending() ? criteria.asc(value) : criteria.desc(value))
                     .toList());
@@ -295,37 +324,18 @@ public final class Search<T> {
         };
     }
 
-    /** Loads the first rows of a slice that meet a condition. */
-    private List<T> loadFrom(Slice slice, Specification<T> condition, int limit) {
+    /** Finds the first rows of a slice that meet a condition. */
+    private List<Row> findRowsOf(Slice slice, Specification<T> condition, int limit) {
+        Function<Specification<T>, List<Row>> find =
+                sorted -> searchRepository.findRows(new RowQuery<>(timeAttribute, association, content, sorted, limit));
         Specification<T> byKey = slice.ids() != null ? Conditions.idIn(slice.ids()) : keys;
         if (byKey != null) {
-            return load(sortedLast(byKey.and(withoutIndex(condition))), Sort.unsorted(), limit);
+            return find.apply(sortedLast(byKey.and(withoutIndex(condition))));
         }
         Specification<T> inRange =
                 slice.end() == null ? condition : condition.and(isBeyond(slice.end(), direction.isDescending()));
-        Supplier<List<T>> rows = () -> load(inRange, sort(), limit);
+        Supplier<List<Row>> rows = () -> find.apply(sorted(inRange));
         return isFiltered ? searchRepository.withCustomPlans(rows) : rows.get();
-    }
-
-    /** The limit is a literal, because a generic plan would assume that a parameter asks for a tenth of the table. */
-    private List<T> load(Specification<T> condition, Sort sort, int limit) {
-        Specification<T> limited = (row, query, criteria) -> {
-            ((JpaCriteriaQuery<?>) query).fetch(((HibernateCriteriaBuilder) criteria).literal(limit));
-            return condition.toPredicate(row, query, criteria);
-        };
-        return searchRepository.findBy(
-                limited, query -> query.sortBy(sort).project(associations).all());
-    }
-
-    private boolean canMeasure(Slice slice) {
-        return !largeAttributes.isEmpty() && !isFiltered && keys == null && payload == null && slice.equals(Slice.ALL);
-    }
-
-    /** Loads the next rows of the list if all of them together fit into a page, and otherwise none. */
-    private List<T> loadIfSmall(Position start, int limit) {
-        Specification<T> following = filter.and(isAfter(start));
-        var size = new SizeCheck(Objects.requireNonNull(timeAttribute), direction, largeAttributes);
-        return load(following.and(size.areSmallerThan(MAX_PAGE_LENGTH, following, limit)), sort(), limit);
     }
 
     /**
@@ -339,9 +349,13 @@ public final class Search<T> {
                 .otherwise(criteria.literal(false)));
     }
 
-    /** Matches the rows that follow a position in the order of this search. */
+    /**
+     * Matches the rows that follow a position in the order of this search. The newest page compares no position, so
+     * that PostgreSQL reuses its plan.
+     */
     private Specification<T> isAfter(Position position) {
-        return isBeyond(position, direction.isAscending());
+        boolean isNewestPage = direction.isDescending() && position.equals(Position.END);
+        return isNewestPage ? (_, _, criteria) -> criteria.and() : isBeyond(position, direction.isAscending());
     }
 
     /**
@@ -353,7 +367,7 @@ public final class Search<T> {
         return (row, _, criteria) -> {
             Path<UUID> id = row.get("id");
             var byId = after ? criteria.greaterThan(id, position.id()) : criteria.lessThan(id, position.id());
-            if (timeAttribute == null) {
+            if (isSortedById) {
                 return byId;
             }
             Path<Instant> time = row.get(timeAttribute);

@@ -1,5 +1,6 @@
 package dev.eventreceipts.support.query;
 
+import java.util.List;
 import java.util.function.Supplier;
 import org.springframework.data.jpa.repository.JpaSpecificationExecutor;
 import org.springframework.transaction.annotation.Transactional;
@@ -9,6 +10,9 @@ import org.springframework.transaction.annotation.Transactional;
  * suits a query by primary key, which has one good plan for all values. Any other needs {@link #withCustomPlans}.
  */
 public interface SearchRepository<T> extends JpaSpecificationExecutor<T> {
+
+    /** {@link SearchRepositoryBase} implements this method. */
+    List<RowQuery.Row> findRows(RowQuery<T> query);
 
     /** Runs queries in a read-only transaction, where the database plans each of them for its parameters' values. */
     @Transactional(readOnly = true)

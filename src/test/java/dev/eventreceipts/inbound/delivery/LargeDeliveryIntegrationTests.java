@@ -11,6 +11,8 @@ import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.fixtures.Together;
+import dev.eventreceipts.support.host.HeapBudget;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Deliveries whose cost comes from their many consumers. */
 class LargeDeliveryIntegrationTests {
@@ -80,8 +83,25 @@ class LargeDeliveryIntegrationTests {
                         where e.event_id = 'large' and r.duplicates = 1""")).isEqualTo(CONSUMERS);
         assertThat(running.client()
                         .get("/event-history?source=urn:test&id=large")
-                        .status())
-                .isEqualTo(200);
+                        .body()
+                        .get("receipts"))
+                .hasSize(CONSUMERS);
+    }
+
+    /** The slices of concurrent events alternate, and together they have more receipts than a page. */
+    @Test
+    void eventThatIsCommittedInSeveralSlicesIsExportedOnce() throws InterruptedException {
+        List<String> ids = IntStream.range(0, 5).mapToObj(i -> "sliced-" + i).toList();
+        Together.times(ids.size(), i -> post("/events", STRUCTURED, event(ids.get(i), "note", LARGE)));
+        assertThat(count("select count(*) from event_receipts_event where event_id like 'sliced-%'"))
+                .isGreaterThan(ids.size());
+
+        for (String path : List.of("/events.jsonl", "/events.jsonl?type=note")) {
+            assertThat(running.client().get(path).text().lines())
+                    .map(line -> JsonMapper.shared().readTree(line).get("id").asString())
+                    .filteredOn(id -> id.startsWith("sliced-"))
+                    .containsExactlyInAnyOrderElementsOf(ids);
+        }
     }
 
     @Test
@@ -113,7 +133,7 @@ class LargeDeliveryIntegrationTests {
                 () -> running.bean(DeliveryService.class).storeAll(List.of(message), ReceiptRepository.TIMEOUT));
         try {
             // Two thirds and one twelfth of the budget are all that large deliveries get.
-            long kilobytes = Runtime.getRuntime().maxMemory() / 4 / 1024;
+            long kilobytes = HeapBudget.OF_JVM.receipts() / 1024;
             for (long events : new long[] {kilobytes, kilobytes / 12 - 2}) {
                 var account = running.bean(ReceiptBudget.class).open(Duration.ofMinutes(1));
                 others.add(account);
@@ -126,7 +146,7 @@ class LargeDeliveryIntegrationTests {
             Response refused = post("/events", STRUCTURED, event("refused", "note", LARGE));
 
             assertThat(refused.status()).isEqualTo(503);
-            assertThat(refused.at("/detail")).contains("memory for receipts", "a quarter of the heap");
+            assertThat(refused.at("/detail")).contains("memory for receipts", "increase the heap size");
             assertThat(post("/events", STRUCTURED, event("small", "small", "1")).status())
                     .isEqualTo(201);
             assertThat(stored).isNotDone();

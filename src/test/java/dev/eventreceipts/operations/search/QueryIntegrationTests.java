@@ -10,6 +10,7 @@ import dev.eventreceipts.fixtures.OnPostgres;
 import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.Together;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -199,6 +200,43 @@ class QueryIntegrationTests {
             String newest = items(query).at("/0/recordedAt").stringValue();
             assertThat(items(query + "&from=" + newest)).as("from is inclusive").hasSize(1);
             assertThat(items(query + "&to=" + newest)).as("to is exclusive").hasSize(1);
+        }
+
+        /** Hibernate caches the translation of each query, and these queries differ only in their values. */
+        @Test
+        void cachedPlanNeverAnswersWithTheValuesOfAnotherRequest() throws InterruptedException {
+            List<String> subjects =
+                    Stream.generate(ReceiverClient::newId).limit(4).toList();
+            List<List<String>> ids = subjects.stream()
+                    .map(subject -> Stream.generate(() -> record(subject))
+                            .limit(3)
+                            .toList()
+                            .reversed())
+                    .toList();
+
+            Together.times(subjects.size(), thread -> {
+                for (int round = 0; round < 9; round++) {
+                    int turn = (thread + round) % subjects.size();
+                    int limit = 1 + round % 3;
+                    List<String> own = ids.get(turn);
+                    String id = own.get(limit - 1);
+                    String query = "/receipts?consumer=%s&limit=%s".formatted(FIRST, limit);
+                    var bySubject = receiver.get(query + "&subject=" + subjects.get(turn));
+
+                    assertThat(texts(bySubject.items(), "/event/id")).isEqualTo(own.subList(0, limit));
+                    bySubject
+                            .nextCursor()
+                            .ifPresent(next -> assertThat(texts(
+                                            items(query + "&subject=" + subjects.get(turn) + "&cursor=" + next),
+                                            "/event/id"))
+                                    .startsWith(own.get(limit)));
+                    assertThat(texts(items(query + "&source=" + ReceiverClient.SOURCE + "&id=" + id), "/event/id"))
+                            .containsExactly(id);
+                    assertThat(texts(items(query + "&q=" + id), "/event/id")).containsExactly(id);
+                    assertThat(items("/receipts?limit=" + limit)).hasSize(limit);
+                }
+                return thread;
+            });
         }
 
         @Test

@@ -1,0 +1,25 @@
+package dev.eventreceipts.support.query;
+
+import jakarta.persistence.EntityManager;
+import java.util.List;
+import org.hibernate.query.criteria.HibernateCriteriaBuilder;
+import org.springframework.data.jpa.repository.support.JpaEntityInformation;
+import org.springframework.data.jpa.repository.support.SimpleJpaRepository;
+
+/** The base class of all repositories. It implements the one method that {@link SearchRepository} adds. */
+public class SearchRepositoryBase<T, I> extends SimpleJpaRepository<T, I> {
+
+    private final EntityManager entityManager;
+
+    public SearchRepositoryBase(JpaEntityInformation<T, ?> entity, EntityManager entityManager) {
+        super(entity, entityManager);
+        this.entityManager = entityManager;
+    }
+
+    public List<RowQuery.Row> findRows(RowQuery<T> query) {
+        var criteria = (HibernateCriteriaBuilder) entityManager.getCriteriaBuilder();
+        return entityManager.createQuery(query.toCriteria(getDomainClass(), criteria)).getResultList().stream()
+                .map(RowQuery.Row::of)
+                .toList();
+    }
+}
