@@ -11,6 +11,7 @@ import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
+import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
 import java.net.URI;
 import java.sql.Connection;
@@ -23,6 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.hibernate.SessionFactory;
+import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -122,6 +125,27 @@ class LookupIntegrationTests {
     })
     void lookupNeedsNoTransaction(String path, int expected) {
         assertThat(recordRoundTrips(path)).hasSize(expected);
+    }
+
+    /** Hibernate keeps a translation only if it recognizes the next query, which depends on details of that query. */
+    @ParameterizedTest
+    @ValueSource(strings = {"?source=" + ReceiverClient.SOURCE + "&id=event-%s", "?subject=order-%s", "?cursor="})
+    void lookupsShareOneTranslation(String query) {
+        Statistics statistics = running.bean(EntityManagerFactory.class)
+                .unwrap(SessionFactory.class)
+                .getStatistics();
+        statistics.setStatisticsEnabled(true);
+        running.client().get("/receipts" + query.replace("%s", "0"));
+        long before = statistics.getQueryPlanCacheHitCount();
+
+        for (int i = 1; i <= 20; i++) {
+            assertThat(running.client()
+                            .get("/receipts" + query.replace("%s", "" + i % 20))
+                            .items())
+                    .isNotEmpty();
+        }
+
+        assertThat(statistics.getQueryPlanCacheHitCount() - before).isGreaterThanOrEqualTo(20);
     }
 
     @ParameterizedTest

@@ -42,24 +42,28 @@ public record RowQuery<T>(String time, String association, Content content, Spec
 
     /** @param value the entity or the reference; null if it was not loaded */
     public record Row(
-            Position position,
+            Instant time,
+            UUID id,
             long bytes,
             long payloadBytes,
             @Nullable Object value) {
 
-        static Row of(Object[] columns) {
-            var position = new Position((Instant) columns[0], (UUID) columns[1]);
-            return new Row(position, (Long) columns[2], (Long) columns[3], columns.length > 4 ? columns[4] : null);
+        public Row(Instant time, UUID id, long bytes, long payloadBytes) {
+            this(time, id, bytes, payloadBytes, null);
+        }
+
+        Position position() {
+            return new Position(time, id);
         }
     }
 
     /**
-     * Hibernate reuses the translation of this query only because it has no entity graph and no subquery in its
-     * {@code from}. The limit is a literal, because a generic plan would assume that a parameter asks for a tenth of
-     * the table.
+     * Hibernate reuses the translation of this query only because it has no entity graph, no subquery in its
+     * {@code from}, and no array or tuple as its result. The limit is a literal, because a generic plan would assume
+     * that a parameter asks for a tenth of the table.
      */
-    JpaCriteriaQuery<Object[]> toCriteria(Class<T> entity, HibernateCriteriaBuilder criteria) {
-        JpaCriteriaQuery<Object[]> query = criteria.createQuery(Object[].class);
+    JpaCriteriaQuery<Row> toCriteria(Class<T> entity, HibernateCriteriaBuilder criteria) {
+        JpaCriteriaQuery<Row> query = criteria.createQuery(Row.class);
         Root<T> row = query.from(entity);
         Expression<?> moment = row.get(time);
         Expression<?> id = row.get("id");
@@ -75,7 +79,7 @@ public record RowQuery<T>(String time, String association, Content content, Spec
             }
             case REFERENCE -> List.of(moment, id, zero, zero, Conditions.find(row, association + ".id"));
         };
-        return query.select(criteria.array(columns))
+        return query.select(criteria.construct(Row.class, columns.toArray(Selection<?>[]::new)))
                 .where(condition.toPredicate(row, query, criteria))
                 .fetch(criteria.literal(limit));
     }

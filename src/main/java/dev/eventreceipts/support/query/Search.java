@@ -203,7 +203,7 @@ public final class Search<T> {
         content = Content.REFERENCE;
         return pagesOfRows()
                 .map(rows -> rows.stream()
-                        .map(row -> new Reference(row.position().id(), (UUID) Objects.requireNonNull(row.value())))
+                        .map(row -> new Reference(row.id(), (UUID) Objects.requireNonNull(row.value())))
                         .toList());
     }
 
@@ -280,10 +280,8 @@ public final class Search<T> {
     /** Loads those rows of a page that were only measured. A row that has been deleted in between is left out. */
     @SuppressWarnings("unchecked")
     private List<T> load(List<Row> page) {
-        List<UUID> missing = page.stream()
-                .filter(row -> row.value() == null)
-                .map(row -> row.position().id())
-                .toList();
+        List<UUID> missing =
+                page.stream().filter(row -> row.value() == null).map(Row::id).toList();
         Map<UUID, T> loaded = new HashMap<>();
         if (!missing.isEmpty()) {
             String path = Objects.requireNonNullElse(payload, association);
@@ -292,7 +290,7 @@ public final class Search<T> {
                     .forEach(entity -> loaded.put(idOf.apply(entity), entity));
         }
         return page.stream()
-                .map(row -> row.value() == null ? loaded.get(row.position().id()) : (T) row.value())
+                .map(row -> row.value() == null ? loaded.get(row.id()) : (T) row.value())
                 .filter(Objects::nonNull)
                 .toList();
     }

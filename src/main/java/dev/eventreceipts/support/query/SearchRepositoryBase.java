@@ -18,8 +18,8 @@ public class SearchRepositoryBase<T, I> extends SimpleJpaRepository<T, I> {
 
     public List<RowQuery.Row> findRows(RowQuery<T> query) {
         var criteria = (HibernateCriteriaBuilder) entityManager.getCriteriaBuilder();
-        return entityManager.createQuery(query.toCriteria(getDomainClass(), criteria)).getResultList().stream()
-                .map(RowQuery.Row::of)
-                .toList();
+        return entityManager
+                .createQuery(query.toCriteria(getDomainClass(), criteria))
+                .getResultList();
     }
 }
