@@ -88,11 +88,15 @@ record Criterion(
     }
 
     boolean isIn(String freeText) {
-        return text != null ? text.isIn(freeText) : asWord().matcher(freeText).find();
+        return text != null
+                ? text.isIn(freeText) || !text.redactUnquoted(freeText).equals(freeText)
+                : asWord().matcher(freeText).find();
     }
 
     String redact(String freeText) {
-        return text != null ? text.redact(freeText) : asWord().matcher(freeText).replaceAll(SearchText.ERASED);
+        return text != null
+                ? text.redactUnquoted(text.redact(freeText))
+                : asWord().matcher(freeText).replaceAll(SearchText.ERASED);
     }
 
     private boolean names(EventSummary event) {

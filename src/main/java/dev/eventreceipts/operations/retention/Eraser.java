@@ -39,6 +39,7 @@ import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -174,11 +175,16 @@ class Eraser {
                 case REJECTIONS -> searchRejections(key, found, deadline);
                 case RESPONSES ->
                     criterion.text() != null && criterion.coversAllSources()
-                            ? searchTexts(List.of(messageRetention), key, found, deadline)
+                            ? searchTexts(List.of(messageRetention), criterion.text()::isIn, key, found, deadline)
                             : null;
                 case AUDIT_LOG ->
-                    criterion.coversAllSources() ? searchTexts(auditLogAndPauses, key, found, deadline) : null;
-                case JOBS -> criterion.coversAllSources() ? searchTexts(jobsAndIncidents, key, found, deadline) : null;
+                    criterion.coversAllSources()
+                            ? searchTexts(auditLogAndPauses, criterion::isIn, key, found, deadline)
+                            : null;
+                case JOBS ->
+                    criterion.coversAllSources()
+                            ? searchTexts(jobsAndIncidents, criterion::isIn, key, found, deadline)
+                            : null;
             };
         } while (key != null && found.size() < enough && !deadline.get().hasPassed());
         return key;
@@ -378,7 +384,11 @@ class Eraser {
 
     /** Searches the next rows of several tables as if they were one, so that they can share a cursor. */
     private static @Nullable UUID searchTexts(
-            List<FreeTexts> tables, UUID before, Findings found, Supplier<Deadline> deadline) {
+            List<FreeTexts> tables,
+            Predicate<String> matches,
+            UUID before,
+            Findings found,
+            Supplier<Deadline> deadline) {
         List<TextOfTable> rows = tables.stream()
                 .flatMap(table ->
                         table.findTextsBefore(before, SMALL_ROWS).stream().map(row -> new TextOfTable(table, row)))
@@ -390,7 +400,7 @@ class Eraser {
         Set<UUID> erased = found.receipts.stream().map(OldReceipt::id).collect(Collectors.toSet());
         int searched = searchRows(rows, deadline, each -> {
             FreeTexts.Text row = each.row();
-            if (row.text() != null && !erased.contains(row.id()) && found.criterion.isIn(row.text())) {
+            if (row.text() != null && !erased.contains(row.id()) && matches.test(row.text())) {
                 found.redactions.add(() -> each.table().redact(row, found.criterion::redact));
             }
         });

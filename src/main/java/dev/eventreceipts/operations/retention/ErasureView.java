@@ -37,7 +37,7 @@ public record ErasureView(
      * @param rejections rejected inputs that are deleted
      * @param openRejections how many of these rejections were open, and could still have been replayed
      * @param quotes other occurrences of the string that are redacted: in targets' responses to other events, in
-     *     reasons in the audit log, and in jobs
+     *     reasons in the audit log, and in jobs. An erasure within one source does not search these
      */
     @Schema(name = "ErasureCounts")
     public record Counts(long events, long undeliveredMessages, long rejections, long openRejections, long quotes) {}

@@ -78,6 +78,29 @@ record SearchText(int length, short checksum, String salt, String hash) {
         return isIn(redacted) ? ERASED : redacted;
     }
 
+    /**
+     * If the search string is in quotes, replaces each whole word that equals it without them. People write no quotes
+     * around an id in a reason.
+     */
+    String redactUnquoted(String text) {
+        StringBuilder rest = new StringBuilder();
+        int done = 0;
+        for (int start = 0, end = length - 2; end <= text.length(); start++, end++) {
+            boolean isWord = start >= done && !isWordCharacter(text, start - 1) && !isWordCharacter(text, end);
+            if (isWord && indexIn('"' + text.substring(start, end) + '"', 0) == 0) {
+                rest.append(text, done, start).append(ERASED);
+                done = end;
+            }
+        }
+        return rest.append(text, done, text.length()).toString();
+    }
+
+    private static boolean isWordCharacter(String text, int index) {
+        return index >= 0
+                && index < text.length()
+                && (Character.isLetterOrDigit(text.charAt(index)) || text.charAt(index) == '_');
+    }
+
     private boolean isInBytes(byte[] bytes, int layers, LimitedInflater inflater) {
         byte[] inflated = layers > 0 ? inflater.inflate(bytes) : null;
         return (inflated != null && isInBytes(inflated, layers - 1, inflater))
