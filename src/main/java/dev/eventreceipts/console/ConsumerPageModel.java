@@ -29,14 +29,14 @@ record ConsumerPageModel(
         List<Revision> revisions,
         @Nullable Active active) {
 
-    /** When the page reloads its backlog; null if no event is on its way, and no decision is still taking effect. */
-    public @Nullable String refreshTrigger() {
+    /** When the page reloads its backlog, and its button to pause or resume. */
+    public String refreshTrigger() {
         Backlog backlog = view.backlog();
         if (isResending || (inBackground && !backlog.isEmpty())) {
             return RefreshTrigger.SOON;
         }
         if (backlog.counts().onTheWay().value() == 0) {
-            return null;
+            return RefreshTrigger.after(null, view.seenAt());
         }
         return decided != null || view.isSendingNow()
                 ? RefreshTrigger.SOON
@@ -56,6 +56,11 @@ record ConsumerPageModel(
 
         public boolean isUnfinished() {
             return OutcomeCounts.UNFINISHED.stream().map(EventOutcome::toString).anyMatch(outcome::equals);
+        }
+
+        /** Whether an event's own page offers to confirm it, although this list does not. */
+        public boolean pointsToConfirm() {
+            return view.backlog().paused() && isUnfinished() && !buttons().offersConfirm();
         }
 
         public @Nullable String retryWarning() {

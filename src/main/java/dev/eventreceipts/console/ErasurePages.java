@@ -6,6 +6,7 @@ import dev.eventreceipts.operations.message.DecisionService;
 import dev.eventreceipts.operations.retention.ErasureService;
 import dev.eventreceipts.operations.retention.ErasureView;
 import dev.eventreceipts.support.security.CurrentOperator;
+import dev.eventreceipts.support.web.OperatorTextValidator;
 import dev.eventreceipts.support.web.ProblemType;
 import java.util.List;
 import java.util.UUID;
@@ -35,6 +36,18 @@ class ErasurePages {
             @Nullable String source,
             @Nullable String id,
             @Nullable String text) {
+
+        /** Removes the spaces around the subject, which usually come from pasting. */
+        Form {
+            subject = subject == null ? null : OperatorTextValidator.trim(subject);
+        }
+
+        public String describe() {
+            String what = text != null
+                    ? "the text “" + toScope().text() + "”"
+                    : subject != null ? "the subject “" + subject + "”" : "the event “" + id + "”";
+            return source == null ? what : what + " in " + source;
+        }
 
         Erasure.Scope toScope() {
             return ErasureService.toScope(subject, source, id, text);

@@ -46,8 +46,8 @@ class EventPages {
             projection,id,inputSchemaVersionName,filteredBy,receivedAt,outcome,reason,count,resolution,firstSeenAt,\
             resultVersion,lastDuplicateAt""";
 
-    /** The parameters that are not shown as a removable {@link Chip}, because the form always has a field for them. */
-    private static final Set<String> WITHOUT_CHIP = Set.of("q", "producer", "type", "outcome", "period");
+    /** The parameters whose {@link Chip} only a phone shows, because a wider screen has their fields above the list. */
+    private static final Set<String> IN_FORM = Set.of("q", "producer", "type", "outcome", "period");
 
     private static final Set<String> PAGING = Set.of("cursor", "limit", "shown");
     private static final int MAX_SUGGESTIONS = 100;
@@ -175,14 +175,19 @@ class EventPages {
     }
 
     /** A filter of the current list, and the URL of the list without it. */
-    record Chip(String name, String value, String without) {}
+    record Chip(String name, String value, String without) {
+
+        public boolean isInForm() {
+            return IN_FORM.contains(name);
+        }
+    }
 
     /** @param lacks what applies of the request's parameter of that name */
     private static List<Chip> findChips(WebRequest request, @Nullable String lacks) {
         List<Chip> chips = new ArrayList<>();
         request.getParameterMap().forEach((name, values) -> {
             String value = name.equals("lacks") ? Objects.toString(lacks, "") : values[0];
-            if (!value.isBlank() && !PAGING.contains(name) && !WITHOUT_CHIP.contains(name)) {
+            if (!value.isBlank() && !PAGING.contains(name)) {
                 var without = firstPage().replaceQueryParam("lacks");
                 without.queryParamIfPresent("lacks", Optional.ofNullable(lacks));
                 chips.add(new Chip(name, value, queryOf(without.replaceQueryParam(name))));

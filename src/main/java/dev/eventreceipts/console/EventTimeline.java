@@ -268,7 +268,7 @@ class EventTimeline {
         List<Step> steps = new ArrayList<>(AttemptTimeline.of(message, recordedAt));
         if (message.dismissedByErasure()) {
             String text = "dismissed it for " + message.consumer();
-            String note = "It had not been delivered, and is not retried";
+            String note = "It is not sent again. If an attempt had begun, it may have been delivered";
             steps.add(new Step(message.changedAt(), "sent", "An erasure", text, note, "/console/erasures"));
         }
         return steps;

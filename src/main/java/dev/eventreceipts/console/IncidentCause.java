@@ -30,6 +30,11 @@ record IncidentCause(String reason, String consumer, String type, String schemaV
                 group.reason(), group.consumer(), group.type(), group.schemaVersion(), group.producer());
     }
 
+    static IncidentCause of(RejectionCause cause) {
+        return new IncidentCause(
+                cause.reason(), cause.consumer(), cause.type(), cause.schemaVersion(), cause.producer());
+    }
+
     static IncidentCause of(RejectionFilter filter) {
         return new IncidentCause(
                 filter.reason(), filter.consumer(), filter.exactType(), filter.schemaVersion(), filter.producer());

@@ -33,6 +33,7 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String
     private static final String POINTER_PLACEHOLDER = "<where it is now>";
 
     private static final String VERSION_PLACEHOLDER = "<new version>";
+    private static final String FIELD_PLACEHOLDER = "<field>";
     private static final int MAX_LENGTH = 300;
 
     /** The setting that the receiver needs to find the event's version; null if it needs none. */
@@ -99,9 +100,7 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String
 
     /** A sentence for each field that some of the examined events lack, and others have. */
     public List<String> describePartlyMissingFields() {
-        Stream<String> ofOthers = forecast.predictions().stream().flatMap(each -> each.missingFields().stream());
-        return Stream.concat(missingFields.stream(), ofOthers)
-                .distinct()
+        return fieldsThatAnyEventLacks()
                 .filter(field -> forecast.countLacking(field) > 0 && forecast.countLacking(field) < forecast.size())
                 .map(field ->
                         "%s of %s %s %s the field %s. A change for these events must keep reading the field in the others."
@@ -112,6 +111,16 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String
                                         forecast.countLacking(field) == 1 ? "lacks" : "lack",
                                         field))
                 .toList();
+    }
+
+    private Stream<String> fieldsThatAnyEventLacks() {
+        Stream<String> ofOthers = forecast.predictions().stream().flatMap(each -> each.missingFields().stream());
+        return Stream.concat(missingFields.stream(), ofOthers).distinct();
+    }
+
+    /** The field that the examples name: one that is missing, or else a placeholder. */
+    public String exampleField() {
+        return fieldsThatAnyEventLacks().findFirst().orElse(FIELD_PLACEHOLDER);
     }
 
     /** The fields that nearly all events lack, and the fields whose values the newest accepted version converts. */
@@ -126,7 +135,7 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String
 
     /** An adapter for each of those fields. It has placeholders, because only a person knows the place and the unit. */
     public String adapt() {
-        List<String> fields = needsAdapters() ? fieldsToAdapt() : List.of("buyerId");
+        List<String> fields = needsAdapters() ? fieldsToAdapt() : List.of(exampleField());
         return fields.stream()
                 .map(field -> "{ field: %s, pointer: %s%s }"
                         .formatted(

@@ -370,7 +370,7 @@ class ConsoleBrowserTests {
         browser.findElement(By.name("text")).sendKeys("ada@example.com", Keys.ENTER);
 
         awaitText("main", "What would be erased", "3 lose their data");
-        assertThat(text("button.irreversible")).isEqualTo("Erase");
+        assertThat(text("button.irreversible")).isEqualTo("Erase the text “ada@example.com”");
     }
 
     @Test

@@ -115,7 +115,7 @@ class FormsAndRefreshBrowserTests {
         find("[name=reason]").sendKeys("ticket 4711");
         setNetwork(false, 300);
 
-        doubleClick(button("Erase"));
+        doubleClick(button("Erase the text “double@example.com”"));
 
         awaitText("#erasures", "ticket 4711");
         assertThat(proxy.requests()).containsOnlyOnce("POST /console/erasures");

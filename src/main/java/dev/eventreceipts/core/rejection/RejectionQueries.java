@@ -216,11 +216,25 @@ public class RejectionQueries {
                         limit ?""".formatted(unhandled, Reason.TYPE_NOT_IN_CONTRACT.code()))
                 .param(MAX_CAUSES)
                 .query(row -> {
-                    var cause = new RejectionCause(
-                            row.getString(1), row.getString(2), row.getString(3), row.getString(4), row.getString(5));
-                    counts.merge(cause, row.getLong(6), Long::sum);
+                    counts.merge(readCause(row), row.getLong(6), Long::sum);
                 });
         return counts;
+    }
+
+    /** Finds the causes of the last 10,000 rejections that were closed in a period. */
+    public List<RejectionCause> findCausesClosedBetween(Instant from, Instant to) {
+        return jdbc.sql("""
+                        select distinct reason, consumer, producer, schema_version, type from (
+                            select reason, consumer, producer, schema_version, type from event_receipts_rejection
+                            where closed_at between ? and ? order by closed_at desc limit %s) latest""".formatted(MAX_CANDIDATES))
+                .params(SqlValues.timestamp(from), SqlValues.timestamp(to))
+                .query((row, _) -> readCause(row))
+                .list();
+    }
+
+    private static RejectionCause readCause(ResultSet row) throws SQLException {
+        return new RejectionCause(
+                row.getString(1), row.getString(2), row.getString(3), row.getString(4), row.getString(5));
     }
 
     /** How many rejections have one cause, and when they were seen. */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param outcome {@code rejected}, or {@code unhandled} while it is stored only because nobody subscribes to its type
  * @param state as in the response to the delivery: {@code rejected} or {@code contract-update-required}
- * @param reason the reason of the first violation
+ * @param reason the reason of the first violation on arrival. It stays the same if the contracts change
  * @param consumer absent if the event is invalid, or no consumer subscribes to its type
  * @param violations the rules that the event breaks
  * @param count how often the same input was rejected for this reason

@@ -67,6 +67,7 @@ class IncidentWatcher {
     private final List<IncidentDetector> detectors;
     private final SeverityRule severity;
     private final IncidentTable table;
+    private final ClosedIncidentService closedIncidents;
     private final IncidentLog incidentLog;
     private final Notifier notifier;
     private final DatabaseClock clock;
@@ -83,6 +84,7 @@ class IncidentWatcher {
             List<IncidentDetector> detectors,
             SeverityRule severity,
             IncidentTable table,
+            ClosedIncidentService closedIncidents,
             IncidentLog incidentLog,
             Notifier notifier,
             DatabaseClock clock,
@@ -90,6 +92,7 @@ class IncidentWatcher {
         this.detectors = detectors;
         this.severity = severity;
         this.table = table;
+        this.closedIncidents = closedIncidents;
         this.incidentLog = incidentLog;
         this.notifier = notifier;
         this.clock = clock;
@@ -215,14 +218,18 @@ class IncidentWatcher {
             Map<Incident.Key, Finding> found, Collection<Incident> stored, boolean mayClose, Instant now) {
         Map<Incident.Key, Finding> unmatched = new LinkedHashMap<>(found);
         List<Incident> result = new ArrayList<>();
+        List<Incident> ended = new ArrayList<>();
         for (Incident incident : stored) {
             Finding finding = incident.isOpen() ? unmatched.remove(incident.key()) : null;
             if (finding != null) {
                 result.add(incident.update(finding));
+            } else if (incident.isOpen() && mayClose && !isUndecided(incident)) {
+                ended.add(incident);
             } else {
-                result.add(incident.isOpen() && mayClose && !isUndecided(incident) ? incident.close(now) : incident);
+                result.add(incident);
             }
         }
+        result.addAll(closedIncidents.close(ended, now));
         unmatched.values().forEach(finding -> result.add(Incident.open(finding)));
         return result;
     }

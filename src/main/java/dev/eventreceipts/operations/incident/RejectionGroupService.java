@@ -173,12 +173,7 @@ public class RejectionGroupService implements IncidentDetector {
 
     private Finding describe(List<RejectionCause> causes, long count) {
         RejectionCause cause = causes.getFirst();
-        var plain = new RejectionCause(
-                cause.reason(),
-                cause.consumer(),
-                cause.producer(),
-                plain(cause.schemaVersion(), cause.producer()),
-                plain(cause.type(), cause.producer()));
+        RejectionCause plain = withPlainNames(cause);
         Change change = presentReasons.find(incidentOf(cause));
         String presentReason = change.presentReason();
         String schemas = nameSchemas(presentReason == null ? cause : withReason(cause, presentReason, cause.type()));
@@ -235,6 +230,16 @@ public class RejectionGroupService implements IncidentDetector {
         String locations = (named.isEmpty() ? versions : named)
                 .stream().flatMap(AcceptedVersion::schemaLocations).distinct().collect(Collectors.joining(" or "));
         return locations.isEmpty() ? "" : " The schema is " + locations + ".";
+    }
+
+    /** The cause as an incident may show it; see {@link #PLAIN_NAME}. */
+    RejectionCause withPlainNames(RejectionCause cause) {
+        return new RejectionCause(
+                cause.reason(),
+                cause.consumer(),
+                cause.producer(),
+                plain(cause.schemaVersion(), cause.producer()),
+                plain(cause.type(), cause.producer()));
     }
 
     private @Nullable String plain(@Nullable String name, @Nullable String producer) {

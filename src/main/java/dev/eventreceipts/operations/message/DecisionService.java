@@ -3,6 +3,7 @@ package dev.eventreceipts.operations.message;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.ledger.EventOutcome;
+import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.outbox.Decision;
 import dev.eventreceipts.outbound.outbox.DecisionStore;
@@ -20,6 +21,7 @@ import dev.eventreceipts.support.job.JobKind;
 import dev.eventreceipts.support.job.JobRequest;
 import dev.eventreceipts.support.job.JobService;
 import dev.eventreceipts.support.job.Step;
+import dev.eventreceipts.support.query.Conditions;
 import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.web.ProblemException;
@@ -31,6 +33,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -84,6 +87,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
     private final AuditItemTable auditItems;
     private final MessageSearch messageSearch;
     private final MessageRepository messages;
+    private final LedgerQueries ledgerQueries;
     private final JobService jobs;
     private final WorkerManager workers;
     private final ContractRegistry contracts;
@@ -128,29 +132,32 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
     /**
      * The messages that a decision would cover.
      *
+     * @param messages without their receipts, which may be large
+     * @param withoutData those that cannot be sent, because retention or an erasure has removed their data; with their
+     *     events
      * @param isComplete false if there may be more
      */
-    public record Preview(List<OutboxMessage> messages, boolean isComplete) {
+    public record Preview(List<OutboxMessage> messages, List<OutboxMessage> withoutData, boolean isComplete) {
 
         /** How many messages have each consumer, outcome and last result. */
         public Map<String, Long> counts() {
+            Set<UUID> removed = withoutData.stream().map(OutboxMessage::id).collect(Collectors.toSet());
             return messages.stream()
-                    .collect(Collectors.groupingBy(Preview::describe, TreeMap::new, Collectors.counting()));
+                    .collect(Collectors.groupingBy(
+                            message -> describe(message, removed.contains(message.id())),
+                            TreeMap::new,
+                            Collectors.counting()));
         }
 
-        /** The messages that cannot be sent, because retention or an erasure has removed their data. */
-        public List<OutboxMessage> withoutData() {
-            return messages.stream()
-                    .filter(message -> message.receipt().lacksData())
-                    .toList();
+        /** How many of the messages a decision would change. A resend leaves out those without data. */
+        public int countChangedBy(Decision decision) {
+            return messages.size() - (decision.isResend() ? withoutData.size() : 0);
         }
 
-        private static String describe(OutboxMessage message) {
+        private static String describe(OutboxMessage message, boolean lacksData) {
             boolean showsVersion = message.outcome() == EventOutcome.DELIVERED && message.resultVersion() != null;
             String version = showsVersion ? " with result version " + message.resultVersion() : "";
-            String result = message.receipt().lacksData()
-                    ? "cannot be sent, because the data has been removed"
-                    : message.result();
+            String result = lacksData ? "cannot be sent, because the data has been removed" : message.result();
             return message.consumer() + ", " + message.outcome() + version + (result == null ? "" : ": " + result);
         }
     }
@@ -165,6 +172,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
             AuditItemTable auditItems,
             MessageSearch messageSearch,
             MessageRepository messages,
+            LedgerQueries ledgerQueries,
             JobService jobs,
             WorkerManager workers,
             ContractRegistry contracts,
@@ -175,6 +183,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
         this.auditItems = auditItems;
         this.messageSearch = messageSearch;
         this.messages = messages;
+        this.ledgerQueries = ledgerQueries;
         this.jobs = jobs;
         this.workers = workers;
         this.contracts = contracts;
@@ -268,8 +277,18 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
             page = findPage(filter, command, new Paging(Paging.MAX_LIMIT, page.next()));
             found.addAll(page.items());
         }
-        return new Preview(
-                messages.findByIdIn(found.stream().map(OutboxMessage::id).toList()), page.next() == null);
+        return toPreview(found, page.next() == null);
+    }
+
+    /** What {@link #decide} would cover. */
+    public Preview preview(List<UUID> ids) {
+        return toPreview(messages.findAll(Conditions.idIn(ids)), true);
+    }
+
+    private Preview toPreview(List<OutboxMessage> found, boolean isComplete) {
+        Set<UUID> withoutData = ledgerQueries.findWithoutData(
+                found.stream().map(OutboxMessage::id).toList());
+        return new Preview(found, messages.findByIdIn(List.copyOf(withoutData)), isComplete);
     }
 
     /**
@@ -302,7 +321,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
             int changed = decide(ids, selection.command, isResend ? selection.filter : null);
             List<String> results = new ArrayList<>(Collections.nCopies(changed, CHANGED));
             if (isResend) {
-                found.stream().filter(message -> message.receipt().lacksData()).forEach(_ -> results.add(WITHOUT_DATA));
+                ledgerQueries.findWithoutData(ids).forEach(_ -> results.add(WITHOUT_DATA));
             }
             return results;
         });
@@ -325,7 +344,8 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
         return database.inWriteTransaction(() -> {
             List<UUID> locked = decisionStore.lock(ids, command.decision, command.states(), command.seenAt);
             if (!StringUtils.hasText(command.reason)) {
-                command.requireReason(messages.findByIdIn(locked).stream().anyMatch(OutboxMessage::mayHaveArrived));
+                command.requireReason(
+                        messages.findAll(Conditions.idIn(locked)).stream().anyMatch(OutboxMessage::mayHaveArrived));
             }
             List<UUID> changed = decisionStore.change(locked, command.decision);
             List<String> consumers = decisionStore.findConsumers(changed);

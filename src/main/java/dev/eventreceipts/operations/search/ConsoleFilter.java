@@ -1,6 +1,7 @@
 package dev.eventreceipts.operations.search;
 
 import dev.eventreceipts.support.web.ProblemType;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -16,15 +17,18 @@ import org.jspecify.annotations.Nullable;
  *     {@code type} or {@code version}. An empty parameter cannot say that, because a form sends its empty fields
  * @param accepted {@code by-consumer} for all receipts, or {@code on-arrival} for those of {@link AcceptedOnArrival}
  * @param activity the id of the audit entry of a bulk action
+ * @param closedFrom with {@code closedTo}, when a rejection was resolved or dismissed
  */
 public record ConsoleFilter(
         @Nullable String reason,
         @Nullable String resolution,
         @Nullable String lacks,
         @Nullable String accepted,
-        @Nullable UUID activity) {
+        @Nullable UUID activity,
+        @Nullable Instant closedFrom,
+        @Nullable Instant closedTo) {
 
-    public static final ConsoleFilter NONE = new ConsoleFilter(null, null, null, null, null);
+    public static final ConsoleFilter NONE = new ConsoleFilter(null, null, null, null, null, null, null);
 
     void validate() {
         ProblemType.INVALID_PARAMETER.throwIf(
@@ -51,11 +55,12 @@ public record ConsoleFilter(
                     default -> values.schemaVersion() == null;
                 })
                 .collect(Collectors.joining(","));
-        return new ConsoleFilter(reason, resolution, remaining.isEmpty() ? null : remaining, accepted, activity);
+        return new ConsoleFilter(
+                reason, resolution, remaining.isEmpty() ? null : remaining, accepted, activity, closedFrom, closedTo);
     }
 
     boolean selectsOnlyRejections() {
-        return reason != null || resolution != null || lacks != null;
+        return reason != null || resolution != null || lacks != null || closedFrom != null || closedTo != null;
     }
 
     boolean selectsAcceptedOnArrival() {

@@ -133,6 +133,7 @@ public class EventSearch {
                         outcome,
                         filter.findTerm().orElse(null))
                 .where(Conditions.between("firstSeenAt", filter.receivedFrom(), filter.receivedTo()))
+                .where(Conditions.between("closedAt", details.closedFrom(), details.closedTo()))
                 .where(wantsResolved ? Specification.unrestricted() : Specification.not(isResolved));
         return read(search, details.activity(), "/rejections/", paging).map(this::toRow);
     }

@@ -1,11 +1,13 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.SqlValues;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
@@ -32,19 +34,19 @@ public class DecisionStore {
     private final Database database;
     private final JdbcClient jdbc;
     private final MessageUpdater updates;
-    private final MessageRepository messages;
+    private final LedgerQueries ledgerQueries;
     private final ContractRegistry contracts;
 
     DecisionStore(
             Database database,
             JdbcTemplate jdbc,
             MessageUpdater updates,
-            MessageRepository messages,
+            LedgerQueries ledgerQueries,
             ContractRegistry contracts) {
         this.database = database;
         this.jdbc = JdbcClient.create(jdbc);
         this.updates = updates;
-        this.messages = messages;
+        this.ledgerQueries = ledgerQueries;
         this.contracts = contracts;
     }
 
@@ -82,10 +84,8 @@ public class DecisionStore {
     }
 
     private List<UUID> findWithData(List<UUID> ids) {
-        return messages.findByIdIn(ids).stream()
-                .filter(message -> !message.receipt().lacksData())
-                .map(OutboxMessage::id)
-                .toList();
+        Set<UUID> withoutData = ledgerQueries.findWithoutData(ids);
+        return ids.stream().filter(id -> !withoutData.contains(id)).toList();
     }
 
     public List<String> findConsumers(List<UUID> ids) {

@@ -89,11 +89,12 @@ public class PauseService implements SmartInitializingSingleton {
     }
 
     /**
-     * Pauses a consumer, even one that has ended. Pausing it again changes nothing.
+     * Pauses a consumer, even one that has ended. A second pause is recorded only in the audit log.
      *
+     * @return false if the consumer was already paused
      * @throws ProblemException with 404 if the consumer has never existed, and with 400 if it has no target
      */
-    public void pause(String consumer, String operator, @Nullable String reason) {
+    public boolean pause(String consumer, String operator, @Nullable String reason) {
         ProblemType.INVALID_PARAMETER.throwIf(
                 contracts
                         .freshIfAvailable()
@@ -101,7 +102,7 @@ public class PauseService implements SmartInitializingSingleton {
                         .filter(contract -> contract.deliverTo() == null)
                         .isPresent(),
                 "This consumer only records its events, so there is nothing to pause. Its contract has no deliver-to.");
-        change(consumer, true, operator, reason);
+        return change(consumer, true, operator, reason);
     }
 
     /**
@@ -123,7 +124,7 @@ public class PauseService implements SmartInitializingSingleton {
         change(consumer, false, operator, reason);
     }
 
-    private void change(String consumer, boolean isPaused, String operator, @Nullable String reason) {
+    private boolean change(String consumer, boolean isPaused, String operator, @Nullable String reason) {
         if (contracts.history(consumer).revisions().isEmpty()) {
             throw ProblemException.notFound("consumer");
         }
@@ -132,19 +133,20 @@ public class PauseService implements SmartInitializingSingleton {
                 "update event_receipts_pause set paused = ?, retry_due = ?, operator = ?, reason = ?, changed_at = current_timestamp where consumer = ? and paused <> ?";
         // The reason of a resume is stored only in the audit log, where retention reaches it.
         String pauseReason = isPaused ? reason : null;
-        database.runInWriteTransaction(() -> {
+        return database.inWriteTransaction(() -> {
             if (isPaused) {
                 database.shared()
                         .insertMissing(insert, "consumer", List.<@Nullable Object[]>of(new Object[] {consumer}));
             }
-            if (jdbc.update(update, isPaused, !isPaused, operator, pauseReason, consumer, isPaused) > 0) {
+            boolean hasChanged =
+                    jdbc.update(update, isPaused, !isPaused, operator, pauseReason, consumer, isPaused) > 0;
+            if (isPaused) {
                 audit.add(
-                        operator,
-                        isPaused ? "pause" : "resume",
-                        "/consumers/" + consumer,
-                        reason,
-                        isPaused ? "paused" : "active");
+                        operator, "pause", "/consumers/" + consumer, reason, hasChanged ? "paused" : "already paused");
+            } else if (hasChanged) {
+                audit.add(operator, "resume", "/consumers/" + consumer, reason, "active");
             }
+            return hasChanged;
         });
     }
 

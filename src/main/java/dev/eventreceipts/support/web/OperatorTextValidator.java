@@ -30,6 +30,11 @@ public class OperatorTextValidator extends RequestBodyAdviceAdapter {
     private static final Pattern INVISIBLE =
             Pattern.compile("[\\p{Z}\\p{Cc}\\p{Cf}\\p{M}\\u115F\\u1160\\u2800\\u3164\\uFFA0]*+");
 
+    /** Removes the spaces around a pasted text, including no-break and zero-width ones. */
+    public static String trim(String text) {
+        return text.replaceAll("^%1$s++|(?<!%1$s)%1$s++$".formatted("[\\s\\p{Z}\\p{Cf}]"), "");
+    }
+
     /** Whether a reason shows nothing to its reader. {@link String#isBlank} misses no-break and zero-width spaces. */
     public static boolean isBlank(@Nullable String reason) {
         return reason == null || INVISIBLE.matcher(reason).matches();

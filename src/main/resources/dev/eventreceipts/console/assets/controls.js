@@ -1,5 +1,6 @@
 // The small controls of the pages.
 
+import { createBanner } from './responses.js';
 import { showTimes } from './times.js';
 
 export function prepare(root) {
@@ -22,7 +23,15 @@ function selectMessages(box) {
   else if (all && !box.checked) all.checked = false;
 }
 
+// The button below a preview acts on the values of that preview, so it must not outlast them.
+export function withdrawAction(form) {
+  if (!form?.matches('[data-previews]')) return;
+  const text = 'This preview is out of date. Send the form above again.';
+  document.querySelector('form[data-previewed]')?.replaceWith(createBanner('warn', 'status', text));
+}
+
 document.addEventListener('input', event => {
+  withdrawAction(event.target.form);
   if (event.target.matches('.select-all input, [name=message]')) selectMessages(event.target);
   if (event.target.closest('.filter')) filterRows(event.target);
 });

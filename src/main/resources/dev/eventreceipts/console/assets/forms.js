@@ -1,5 +1,6 @@
 // This script sends the forms, and leaves the page only if they succeed, so a mistake keeps all entered values.
 
+import { withdrawAction } from './controls.js';
 import { showPage } from './history.js';
 import { createBanner, describeFailure, hasSessionEnded, isTooLong, parsePage } from './responses.js';
 import { isLogin, leavePage, reloadWithValues } from './sessions.js';
@@ -82,6 +83,7 @@ async function send(form, button) {
   } else {
     const isInDoubt = isPost && !page && !isTooLong(response?.status);
     const doubt = isInDoubt ? ' The form may have arrived all the same, so check that before you send it again.' : '';
+    withdrawAction(form);
     showMistake(form, describeFailure(response?.status, page) + doubt);
   }
 }

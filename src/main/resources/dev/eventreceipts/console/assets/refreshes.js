@@ -1,7 +1,7 @@
 // While a part of the page cannot be loaded, a banner says so, and the part is requested again.
 
 import { createBanner, describeFailure, hasSessionEnded, parsePage } from './responses.js';
-import { reloadWithValues } from './sessions.js';
+import { isEdited, reloadWithValues } from './sessions.js';
 import { clockOf } from './times.js';
 
 const RETRY_MILLIS = 5000;
@@ -48,6 +48,15 @@ for (const name of ['htmx:sendError', 'htmx:timeout']) {
 export function stopRefreshes() {
   document.querySelectorAll('.htmx-request').forEach(part => htmx.trigger(part, 'htmx:abort'));
   [...retries.keys()].forEach(part => reportRefresh(part, null));
+}
+
+// A part with data-keeps-forms is not replaced while the operator uses one of its forms.
+const isInUse = form => form.contains(document.activeElement) || [...form.querySelectorAll('input')].some(isEdited);
+
+for (const name of ['htmx:beforeSwap', 'htmx:oobBeforeSwap']) {
+  document.addEventListener(name, ({ detail }) => {
+    if (detail.target.matches('[data-keeps-forms]') && [...detail.target.querySelectorAll('form')].some(isInUse)) detail.shouldSwap = false;
+  });
 }
 
 // After a refresh, htmx restores the focus only to an element with an id. Others are recognized by what they lead to.

@@ -1,6 +1,7 @@
 // If the session has expired or was replaced, a reload leads to a current page, through the login if necessary.
 // This tab then restores what the operator had entered.
 
+import { withdrawAction } from './controls.js';
 import { createBanner } from './responses.js';
 
 export const isLogin = document.body.classList.contains('login');
@@ -12,7 +13,7 @@ const readOperator = () => document.querySelector('[data-operator]')?.dataset.op
 
 let valuesBeforeResult; // if the page is the result of a POST, such as a preview: the values of the pages before it
 
-function isEdited(field) {
+export function isEdited(field) {
   if (isChoice(field)) return field.checked !== field.defaultChecked;
   if (field.options) return field.selectedIndex !== Math.max(0, [...field.options].findIndex(option => option.defaultSelected));
   return field.value !== field.defaultValue;
@@ -57,6 +58,7 @@ function restoreValues(saved) {
     const value = saved.values[keyOf(field)];
     if (value === undefined) continue;
     field[propertyOf(field)] = value;
+    withdrawAction(field.form);
     if (field[propertyOf(field)] === value) restored.add(keyOf(field)); // A list may have lost the option.
     field.closest('details')?.setAttribute('open', '');
   }

@@ -33,7 +33,7 @@ class IncidentTests {
 
     @Test
     void closedIncidentKeepsItsSeverity() {
-        assertThat(critical.close(START)
+        assertThat(critical.close(START, "A title")
                         .withSeverity(false, START.plusSeconds(1_000))
                         .severity())
                 .isEqualTo("critical");

@@ -17,6 +17,7 @@ final class IncidentWatchers {
                 detectors,
                 receiver.bean(SeverityRule.class),
                 receiver.bean(IncidentTable.class),
+                receiver.bean(ClosedIncidentService.class),
                 receiver.bean(IncidentLog.class),
                 receiver.bean(Notifier.class),
                 receiver.bean(DatabaseClock.class),

@@ -739,7 +739,9 @@ class ErasureIntegrationTests {
                 assertThat(preview.asNormalizedText()).contains("1 message will never be delivered", id);
                 preview.<HtmlInput>getElementByName("reason").setValue("ticket 4711");
 
-                assertThat(click(preview, "Erase").asNormalizedText()).contains("“ticket 4711”");
+                assertThat(click(preview, "Erase the event “%s” in %s".formatted(id, ReceiverClient.SOURCE))
+                                .asNormalizedText())
+                        .contains("“ticket 4711”");
             }
             awaitEnd(receiver.get("/erasures").at("/items/0/href"));
 
