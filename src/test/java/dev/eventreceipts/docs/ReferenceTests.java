@@ -126,7 +126,7 @@ class ReferenceTests {
 
                 A list has the form `{"items": […]}`. The lists that are marked as *paged* take the parameter `limit`, which is 50 by default and at most 200.
                 Pass a page's `next` as the parameter `cursor` to get the next page, and go on until `next` is absent, even if a page is empty.
-                A page ends early once it has a megabyte.
+                A page ends early with the item that fills a megabyte.
                 The other lists come in one response.
 
                 The filter `type` means the same on every endpoint: an exact type, or a prefix if it ends in `*`. All other filters of text are exact, except for `q`.
@@ -138,7 +138,7 @@ class ReferenceTests {
 
                 | Limit | Beyond it |
                 |---|---|
-                | The receipts of all deliveries in progress use an eighth of the heap. | `POST /events` and its check get 503 after two seconds. Webhooks, Kafka and `receive` wait for up to two minutes. |
+                | The receipts of all deliveries in progress use 64 MB, but at least an eighth and at most a quarter of the heap. | `POST /events` and its check get 503 after two seconds. Webhooks, Kafka and `receive` wait for up to two minutes. |
                 | A CloudEvent or a batch has 1,048,576 JSON names, values and brackets, which no body of 1 MiB exceeds. | The delivery gets 400, and is stored as `malformed-event`. |
                 | Data without a media type has 100,000 of them. | It does not count as JSON. |
                 | The values of one body are estimated to fit into a third of the heap. | The request gets 413. |

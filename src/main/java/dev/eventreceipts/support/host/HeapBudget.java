@@ -29,12 +29,17 @@ public record HeapBudget(long heap) {
 
     /** For the bodies that are being parsed and processed. */
     public long verifiedBodies() {
-        return heap / 8;
+        return shareOfDeliveries();
     }
 
     /** For the receipts and rejections of all deliveries in progress. */
     public long receipts() {
-        return heap / 8;
+        return shareOfDeliveries();
+    }
+
+    /** A small heap gives up to a quarter, because its large events would otherwise all run one after the other. */
+    private long shareOfDeliveries() {
+        return Math.clamp(64L << 20, heap / 8, heap / 4);
     }
 
     /** The largest {@link #estimateMemory estimate} for one body. A body that exceeds its share is processed alone. */
