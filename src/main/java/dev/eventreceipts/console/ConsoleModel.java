@@ -69,7 +69,10 @@ class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
             return; // An asset has been sent already, so a malformed parameter could not be answered with 400.
         }
         String format = request.getParameter("export");
-        if (format != null && page.getModel().get("listing") instanceof Listing<?> listing) {
+        // HEAD would read the whole list, and never notice that its client has gone.
+        if (format != null
+                && request.getMethod().equals("GET")
+                && page.getModel().get("listing") instanceof Listing<?> listing) {
             String name = String.valueOf(page.getViewName());
             ExportAudit.Export export = exports.record();
             page.setView((_, _, out) -> export.send(() -> listing.export(name, format.equals("csv"), json, out)));

@@ -5,6 +5,7 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.message.DecisionService;
 import dev.eventreceipts.operations.retention.ErasureService;
 import dev.eventreceipts.operations.retention.ErasureView;
+import dev.eventreceipts.operations.search.EventSearch;
 import dev.eventreceipts.support.security.CurrentOperator;
 import dev.eventreceipts.support.web.OperatorTextValidator;
 import dev.eventreceipts.support.web.ProblemType;
@@ -25,8 +26,10 @@ class ErasurePages {
 
     private final ErasureService erasures;
     private final ContractRegistry contracts;
+    private final EventSearch eventSearch;
 
-    ErasurePages(ErasureService erasures, ContractRegistry contracts) {
+    ErasurePages(ErasureService erasures, ContractRegistry contracts, EventSearch eventSearch) {
+        this.eventSearch = eventSearch;
         this.erasures = erasures;
         this.contracts = contracts;
     }
@@ -36,11 +39,6 @@ class ErasurePages {
             @Nullable String source,
             @Nullable String id,
             @Nullable String text) {
-
-        /** Removes the spaces around the subject, which usually come from pasting. */
-        Form {
-            subject = subject == null ? null : OperatorTextValidator.trim(subject);
-        }
 
         public String describe() {
             String what = text != null
@@ -61,10 +59,20 @@ class ErasurePages {
     }
 
     @PostMapping("/console/erasures/preview")
-    String preview(Form form, Model model) {
+    String preview(Form entered, Model model) {
+        Form form = trimSubject(entered);
         ErasureView.Preview preview = erasures.preview(form.toScope());
-        model.addAttribute("preview", preview).addAttribute("dismissWarning", dismissWarning(preview));
+        model.addAttribute("form", form)
+                .addAttribute("preview", preview)
+                .addAttribute("dismissWarning", dismissWarning(preview));
         return list(model);
+    }
+
+    /** Spaces around a subject usually come from pasting. They stay if an event has them, as in the list of events. */
+    private Form trimSubject(Form form) {
+        String trimmed = form.subject == null ? null : OperatorTextValidator.trim(form.subject);
+        boolean stays = form.subject == null || form.subject.equals(trimmed) || eventSearch.hasSubject(form.subject);
+        return stays ? form : new Form(trimmed, form.source, form.id, form.text);
     }
 
     /**

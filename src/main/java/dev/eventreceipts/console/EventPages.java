@@ -12,6 +12,7 @@ import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.query.Position;
+import dev.eventreceipts.support.web.ConcurrencyLimit;
 import dev.eventreceipts.support.web.ProblemType;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -117,7 +118,26 @@ class EventPages {
                 return new Page<>(rows.subList(0, end), last.position().toString());
             }
         }
-        return page;
+        boolean hasEndedByBytes = rows.size() <= size
+                && !rows.isEmpty()
+                && rows.getLast().position().toString().equals(page.next());
+        return hasEndedByBytes ? addRestOfLastEvent(listing, page) : page;
+    }
+
+    private static Page<EventRow> addRestOfLastEvent(Listing<EventRow> listing, Page<EventRow> page) {
+        List<EventRow> rows = new ArrayList<>(page.items());
+        String next = page.next();
+        for (int added = 0; added < SPARE_ROWS && next != null; added++) {
+            Page<EventRow> following = listing.pages().apply(new Paging(1, next));
+            if (following.items().isEmpty()
+                    || !eventOf(following.items().getFirst()).equals(eventOf(rows.getLast()))) {
+                break;
+            }
+            ConcurrencyLimit.awaitTurn();
+            rows.addAll(following.items());
+            next = following.next();
+        }
+        return new Page<>(rows, next);
     }
 
     /**

@@ -179,9 +179,9 @@ class ConsumerPageBrowserTests {
     void pauseBesideTheTitleKeepsItsReason() throws IOException {
         open("/consumer?id=reminders");
 
-        browser.findElement(By.cssSelector("h1 + form [name=pauseReason]")).sendKeys("a wrong template", Keys.ENTER);
+        browser.findElement(By.cssSelector("h1 + * form [name=pauseReason]")).sendKeys("a wrong template", Keys.ENTER);
 
-        await().ignoreExceptions().until(() -> texts("h1 + form button").contains("Resume"));
+        await().ignoreExceptions().until(() -> texts("h1 + * form button").contains("Resume"));
         assertThat(texts("#backlog").get(0)).contains("reminders is paused", "a wrong template");
         screenshot("paused");
     }

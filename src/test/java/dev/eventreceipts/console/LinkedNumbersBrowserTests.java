@@ -262,13 +262,13 @@ class LinkedNumbersBrowserTests {
         await().until(() -> browser.getCurrentUrl().contains("type=note.typed"));
         Browsers.awaitText(browser, "h1", "Events");
 
-        assertThat(texts(".filters .chip")).isEmpty();
+        assertThat(texts(".filters .chip:not(.in-form)")).isEmpty();
         assertThat(texts("a.row")).containsExactly("typed");
         assertThat(browser.findElements(By.name("lacks"))).isEmpty();
 
         open("/console/events?lacks=consumer,version&consumer=notes");
         follow("notes ×");
-        assertThat(texts(".filters .chip")).containsExactly("without version ×");
+        assertThat(texts(".filters .chip:not(.in-form)")).containsExactly("without version ×");
     }
 
     @Test

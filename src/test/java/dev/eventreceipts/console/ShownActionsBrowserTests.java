@@ -171,6 +171,7 @@ class ShownActionsBrowserTests {
         openIncident("partly");
         dismissIncident();
         awaitText("h1", "partly does not accept schema version 4", "closed");
+        assertThat(text("main")).doesNotContain("so far: 2");
         browser.findElement(By.linkText("6 events")).click();
         awaitText("h1", "Events");
         assertThat(all("#events .row")).hasSize(6);
@@ -199,14 +200,14 @@ class ShownActionsBrowserTests {
         preview("text", "\"cus_71\"");
         find("[name=reason]").sendKeys("cus_71 has asked", Keys.ENTER);
 
-        awaitText("#erasures", "“[erased] has asked”", "FINISHED");
+        awaitText("#erasures li", "“[erased] has asked”", "FINISHED");
         open("/activity");
         assertThat(text("main")).contains("[erased], but not cus_712 or xcus_71, has complained");
         assertThat(pauses.find("quoted").orElseThrow().reason()).startsWith("[erased], but not cus_712");
     }
 
     @Test
-    void pastedSubjectIsTrimmed() {
+    void pastedSubjectIsTrimmedUnlessAnEventHasItsSpaces() {
         declare("pasted", "4");
         send("pasted", "pasted", 1, PAID);
 
@@ -214,6 +215,11 @@ class ShownActionsBrowserTests {
 
         assertThat(text(".pairs")).contains("1 lose their data");
         assertThat(text("button.irreversible")).isEqualTo("Erase the subject “pasted-0”");
+
+        send("pasted", " pasted-0", PAID);
+        preview("subject", " pasted-0");
+
+        assertThat(text("button.irreversible")).isEqualTo("Erase the subject “ pasted-0”");
     }
 
     @Test
@@ -300,6 +306,22 @@ class ShownActionsBrowserTests {
         awaitText("h1", "Resend");
         assertThat(text("h1")).isEqualTo("Resend 2 events?");
         assertThat(text("button.irreversible")).isEqualTo("Resend 2 events");
+    }
+
+    @Test
+    void eventWhoseReceiptsExceedAPageIsListedOnce() {
+        for (String id : List.of("wide-1", "wide-2")) {
+            CONTRACTS.write(
+                    id,
+                    "{ id: %s, types: [wide], versions: [4], reads: [{ field: status, type: string }] }".formatted(id));
+        }
+        declare("wide", "4");
+        send("wide", "wide", 2, "\"status\": \"%s\"".formatted("x".repeat(1_010_000)));
+
+        open("/events?type=wide");
+
+        assertThat(all("#events .row")).extracting(WebElement::getText).containsExactly("wide-1", "wide-0");
+        assertThat(all("#events tbody tr")).hasSize(6);
     }
 
     @Test

@@ -35,6 +35,10 @@ record SearchText(int length, short checksum, String salt, String hash) {
     private static final Pattern JSON_ESCAPE = Pattern.compile("\\\\(u\\p{XDigit}{4}|[\"\\\\/nrt])");
     private static final Pattern BASE64 = Pattern.compile("[\\w+/-]{6,}+");
 
+    /** Leaves out the scripts in which no space separates an id from the next word. */
+    private static final Pattern WORD_CHARACTER =
+            Pattern.compile("(?U)[\\w&&[^\\p{IsHan}\\p{IsHiragana}\\p{IsKatakana}\\p{IsHangul}\\p{IsThai}]]");
+
     static SearchText from(String text) {
         String lower = toLowerCase(text);
         String salt = UUID.randomUUID().toString();
@@ -98,7 +102,7 @@ record SearchText(int length, short checksum, String salt, String hash) {
     private static boolean isWordCharacter(String text, int index) {
         return index >= 0
                 && index < text.length()
-                && (Character.isLetterOrDigit(text.charAt(index)) || text.charAt(index) == '_');
+                && WORD_CHARACTER.matcher(text.substring(index, index + 1)).matches();
     }
 
     private boolean isInBytes(byte[] bytes, int layers, LimitedInflater inflater) {

@@ -67,6 +67,10 @@ public class EventSearch {
         return isSource ? filter.withSender(null, name) : filter;
     }
 
+    public boolean hasSubject(String subject) {
+        return hasMatch(ReceiptFilter.ALL.withSubject(subject), ConsoleFilter.NONE);
+    }
+
     private boolean hasMatch(ReceiptFilter filter, ConsoleFilter details) {
         return !find(filter, details, Paging.first(1)).items().isEmpty();
     }

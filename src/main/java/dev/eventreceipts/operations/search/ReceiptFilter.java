@@ -69,7 +69,7 @@ public record ReceiptFilter(
         @Nullable Instant receivedTo,
         @Nullable Instant duplicatedFrom) {
 
-    private static final ReceiptFilter ALL = forExport(null, null, null);
+    static final ReceiptFilter ALL = forExport(null, null, null);
 
     /** The few filters that the export of events offers. */
     static ReceiptFilter forExport(@Nullable String source, @Nullable String type, @Nullable Long schemaVersion) {

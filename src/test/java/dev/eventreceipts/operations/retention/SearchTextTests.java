@@ -14,6 +14,7 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SearchTextTests {
@@ -145,5 +146,16 @@ class SearchTextTests {
             out.write(plain);
         }
         return compressed.toByteArray();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cus_1, cus_1 and cus_12 and CUS_1., [erased] and cus_12 and [erased].",
+        "cus_1, 客户cus_1要求删除, 客户[erased]要求删除",
+        "Jose, Jose\u0301 and Jose, Jose\u0301 and [erased]",
+        "राम, रामा, रामा"
+    })
+    void textInQuotesIsRedactedWhereItIsAWholeWord(String word, String reason, String redacted) {
+        assertThat(SearchText.from('"' + word + '"').redactUnquoted(reason)).isEqualTo(redacted);
     }
 }

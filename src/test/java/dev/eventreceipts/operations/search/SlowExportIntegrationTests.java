@@ -96,6 +96,19 @@ class SlowExportIntegrationTests {
     }
 
     @Test
+    void headRequestStartsNoExportOfAList() {
+        ReceiverClient client = receiver.client().withoutValidation();
+
+        assertThat(client.send(client.request("/console/events?export=csv")
+                                .HEAD()
+                                .build())
+                        .status())
+                .isEqualTo(200);
+
+        assertThat(client.get("/audit").text()).doesNotContain("/console/events");
+    }
+
+    @Test
     void brokenExportIsLoggedWithoutItsFilter(CapturedOutput log) throws Exception {
         new LargeExport(receiver.client(), "/events.jsonl?from=2001-02-03T00:00:00Z").close();
 
