@@ -98,8 +98,6 @@ class ReceiverConfiguration {
         factory.setJpaPropertyMap(Map.of(
                 "hibernate.connection.provider_class",
                 new JpaConnectionProvider(dataSource),
-                "hibernate.criteria.plan_cache_enabled",
-                true,
                 "hibernate.hbm2ddl.auto",
                 "none",
                 "hibernate.jdbc.time_zone",
@@ -107,7 +105,7 @@ class ReceiverConfiguration {
                 "hibernate.physical_naming_strategy",
                 PhysicalNamingStrategySnakeCaseImpl.class.getName(),
                 "hibernate.query.plan_cache_max_size",
-                200,
+                100,
                 "hibernate.type.json_format_mapper",
                 JsonColumnMapper.class.getName(),
                 "jakarta.persistence.validation.mode",

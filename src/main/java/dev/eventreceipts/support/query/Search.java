@@ -324,8 +324,10 @@ public final class Search<T> {
 
     /** Finds the first rows of a slice that meet a condition. */
     private List<Row> findRowsOf(Slice slice, Specification<T> condition, int limit) {
-        Function<Specification<T>, List<Row>> find =
-                sorted -> searchRepository.findRows(new RowQuery<>(timeAttribute, association, content, sorted, limit));
+        // Each length of a list of ids has its own translation, which takes about 200 KB of the heap.
+        boolean keepsTranslation = slice.ids() == null;
+        Function<Specification<T>, List<Row>> find = sorted -> searchRepository.findRows(
+                new RowQuery<>(timeAttribute, association, content, sorted, limit), keepsTranslation);
         Specification<T> byKey = slice.ids() != null ? Conditions.idIn(slice.ids()) : keys;
         if (byKey != null) {
             return find.apply(sortedLast(byKey.and(withoutIndex(condition))));

@@ -11,8 +11,13 @@ import org.springframework.transaction.annotation.Transactional;
  */
 public interface SearchRepository<T> extends JpaSpecificationExecutor<T> {
 
-    /** {@link SearchRepositoryBase} implements this method. */
-    List<RowQuery.Row> findRows(RowQuery<T> query);
+    /**
+     * {@link SearchRepositoryBase} implements this method.
+     *
+     * @param keepsTranslation whether Hibernate keeps the query's SQL for the next query that differs only in its
+     *     values
+     */
+    List<RowQuery.Row> findRows(RowQuery<T> query, boolean keepsTranslation);
 
     /** Runs queries in a read-only transaction, where the database plans each of them for its parameters' values. */
     @Transactional(readOnly = true)

@@ -2,6 +2,7 @@ package dev.eventreceipts.support.query;
 
 import jakarta.persistence.EntityManager;
 import java.util.List;
+import org.hibernate.jpa.HibernateHints;
 import org.hibernate.query.criteria.HibernateCriteriaBuilder;
 import org.springframework.data.jpa.repository.support.JpaEntityInformation;
 import org.springframework.data.jpa.repository.support.SimpleJpaRepository;
@@ -16,10 +17,11 @@ public class SearchRepositoryBase<T, I> extends SimpleJpaRepository<T, I> {
         this.entityManager = entityManager;
     }
 
-    public List<RowQuery.Row> findRows(RowQuery<T> query) {
+    public List<RowQuery.Row> findRows(RowQuery<T> query, boolean keepsTranslation) {
         var criteria = (HibernateCriteriaBuilder) entityManager.getCriteriaBuilder();
         return entityManager
                 .createQuery(query.toCriteria(getDomainClass(), criteria))
+                .setHint(HibernateHints.HINT_QUERY_PLAN_CACHEABLE, keepsTranslation)
                 .getResultList();
     }
 }
