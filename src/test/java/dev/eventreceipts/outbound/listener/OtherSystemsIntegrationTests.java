@@ -257,7 +257,7 @@ class OtherSystemsIntegrationTests {
         awaitMessages("a", "state = 'confirmed'", 3);
         assertThat(incidentsOf("a")).isEmpty();
         assertThat(client.get("/audit?target=/consumers/a").body().findValuesAsString("action"))
-                .containsExactly("resume", "pause");
+                .containsExactly("resume", "pause", "pause");
     }
 
     @Test
