@@ -114,9 +114,9 @@ class ResponseSizeIntegrationTests {
             Response first = receiver.get(list + query);
             Response second = receiver.get(list + query + "&cursor=" + first.at("/next"));
 
-            assertThat(first.items()).hasSize(25);
-            assertThat(second.items()).hasSize(5);
-            assertThat(second.at("/items/4/event/id")).isEqualTo(0 + LONG);
+            assertThat(first.items()).hasSize(20);
+            assertThat(second.items()).hasSize(10);
+            assertThat(second.at("/items/9/event/id")).isEqualTo(0 + LONG);
             assertThat(receiver.get("/console/events" + query).text()).hasSizeLessThan(50_000);
             assertThat(receiver.get("/console/events" + query + "&export=jsonl")
                             .text()
@@ -130,7 +130,7 @@ class ResponseSizeIntegrationTests {
                 deliver(ReceiverClient.SOURCE, i + id, LONG, 1);
             }
 
-            assertThat(receiver.get("/receipts").items()).hasSize(25);
+            assertThat(receiver.get("/receipts").items()).hasSize(20);
         }
 
         @Test

@@ -2,6 +2,7 @@ package dev.eventreceipts.support.query;
 
 import jakarta.persistence.criteria.Expression;
 import jakarta.persistence.criteria.FetchParent;
+import jakarta.persistence.criteria.From;
 import jakarta.persistence.criteria.Join;
 import jakarta.persistence.criteria.JoinType;
 import jakarta.persistence.criteria.Root;
@@ -86,10 +87,10 @@ public record RowQuery<T>(String time, String association, Content content, Spec
 
     private Expression<Long> measure(Root<T> row, HibernateCriteriaBuilder criteria) {
         Expression<Long> bytes = row.get("bytes");
-        String path = "";
+        From<?, ?> owner = row;
         for (String attribute : attributes()) {
-            path += attribute + ".";
-            bytes = criteria.sum(bytes, Conditions.<Long>find(row, path + "bytes"));
+            owner = owner.join(attribute);
+            bytes = criteria.sum(bytes, owner.<Long>get("bytes"));
         }
         return bytes;
     }
