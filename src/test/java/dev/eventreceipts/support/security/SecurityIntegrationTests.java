@@ -449,7 +449,7 @@ class SecurityIntegrationTests {
                     .findFirst()
                     .orElseThrow();
             Semaphore places =
-                    (Semaphore) Objects.requireNonNull(ReflectionTestUtils.getField(limit, "runningForViewers"));
+                    (Semaphore) Objects.requireNonNull(ReflectionTestUtils.getField(limit, "queriesOfViewers"));
             int occupied = places.drainPermits();
             try {
                 assertThat(stranger.get("/console/login").status()).isEqualTo(200);
