@@ -163,7 +163,7 @@ class OperatorIntegrationTests {
         for (String reason : List.of("a\0b", " ", "x".repeat(2_001))) {
             HtmlPage page = open("/console" + rejection);
             page.<HtmlInput>getElementByName("reason").setValue(reason);
-            assertThat(page.<HtmlElement>querySelector("button[formaction$=dismiss]")
+            assertThat(page.<HtmlElement>querySelector("button[formaction*=dismiss]")
                             .<HtmlPage>click()
                             .getWebResponse()
                             .getStatusCode())
