@@ -34,7 +34,11 @@ record Contender(Databases databases, String database, ProcessHandle process, in
             select coalesce(sum(calls), 0) from pg_stat_statements join pg_database on dbid = oid
             where datname = ? and query !~* '^(begin|commit)$|from payment'""";
 
-    private static final long MAX_WARM_UP_SECONDS = Integer.getInteger("bench.warmup", Integer.MAX_VALUE);
+    /** A limit in seconds would give a contender less work while the machine is slow, and leave it colder. */
+    private static final int MAX_WARM_UP_BURSTS = Integer.getInteger("bench.bursts", Integer.MAX_VALUE);
+
+    /** Beside 32 busy threads, the compilers of a cold JVM may get as little as 8 %. */
+    private static final int PERCENT_OF_QUIET_JIT = 5;
 
     /** What a burst measures. The statements, the processor times and the growth of the database are for each event. */
     record Burst(
@@ -64,18 +68,14 @@ record Contender(Databases databases, String database, ProcessHandle process, in
         }
     }
 
-    /**
-     * Repeats work until the JIT compilers have taken less than a tenth of the processor time twice in a row, or until
-     * the time limit has passed.
-     */
+    /** Repeats work until the JIT compilers have been quiet twice in a row, or as often as the limit allows. */
     void warmUp(Callable<?> work) throws Exception {
-        Instant deadline = Instant.now().plusSeconds(MAX_WARM_UP_SECONDS);
-        for (int quietRounds = 0; quietRounds < 2 && Instant.now().isBefore(deadline); ) {
+        for (int burst = 0, quietRounds = 0; quietRounds < 2 && burst < MAX_WARM_UP_BURSTS; burst++) {
             Usage before = readUsage();
             work.call();
             double percent = readUsage().since(before).percentOfJit();
             System.out.printf("warm-up of %s: the JIT takes %.0f %%%n", database, percent);
-            quietRounds = percent < 10 ? quietRounds + 1 : 0;
+            quietRounds = percent < PERCENT_OF_QUIET_JIT ? quietRounds + 1 : 0;
         }
     }
 
