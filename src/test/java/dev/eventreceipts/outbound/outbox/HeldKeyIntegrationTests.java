@@ -242,8 +242,9 @@ class HeldKeyIntegrationTests {
             String rejection = Parcels.findRejections(client, sendUntilHeld()).getFirst();
             String link = "/console/rejections/" + rejection;
             jdbc.update(
-                    "update event_receipts_outbox set changed_at = changed_at - interval '5' minute where state = 'waiting'");
-            jdbc.update("update event_receipts_rejection set closed_at = closed_at - interval '5' minute");
+                    "update event_receipts_outbox set changed_at = current_timestamp - interval '5' minute where state = 'waiting'");
+            jdbc.update(
+                    "update event_receipts_rejection set closed_at = current_timestamp - interval '5' minute where closed_at is not null");
             jdbc.update("delete from event_receipts_pause");
 
             var incidents = Parcels.findIncidents(receiver).stream()
@@ -300,7 +301,7 @@ class HeldKeyIntegrationTests {
                     .isEqualTo(200);
             String ofResend = " where kind = 'decision'";
             jdbc.update(
-                    "update event_receipts_job set state = 'RUNNING', next_step_at = next_step_at + interval '1' hour"
+                    "update event_receipts_job set state = 'RUNNING', next_step_at = current_timestamp + interval '1' hour"
                             + ofResend);
 
             Response refusal = client.postJson("/consumers/tracking/resume", "{}");
