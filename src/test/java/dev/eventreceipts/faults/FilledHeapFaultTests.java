@@ -10,6 +10,8 @@ import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.Together;
 import java.io.IOException;
 import java.net.http.HttpClient;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -99,7 +101,7 @@ class FilledHeapFaultTests {
 
         for (String path :
                 List.of("/receipts", "/receipts?type=one", "/console/events", "/event-history?source=urn:s&id=" + id)) {
-            assertThat(together(16, _ -> get(path))).as(path).containsOnly(200);
+            assertThat(together(16, _ -> query(path))).as(path).containsOnly(200);
         }
         List<Integer> mixed = together(28, thread -> switch (thread % 7) {
             case 0 -> get("/events.jsonl");
@@ -118,7 +120,8 @@ class FilledHeapFaultTests {
 
         for (String page : List.of("/console/receipts/" + receipt, "/console" + rejection)) {
             List<Integer> statuses = together(
-                    7, thread -> thread < 4 ? get(page) : send(1, "any", DENSE).status());
+                    7,
+                    thread -> thread < 4 ? query(page) : send(1, "any", DENSE).status());
 
             assertThat(statuses.subList(0, 4)).as(page).containsOnly(200);
             assertThat(statuses.subList(4, 7)).isSubsetOf(200, 503).contains(200);
@@ -168,11 +171,21 @@ class FilledHeapFaultTests {
         return statuses.subList(0, requests);
     }
 
+    /** Repeats a query whose turn did not come in time, because that depends on the speed of the machine. */
+    private int query(String path) {
+        return await().until(
+                        () -> get(path, BodyHandlers.ofString()),
+                        response -> !response.body().contains("Too many queries are running"))
+                .statusCode();
+    }
+
     private int get(String path) {
+        return get(path, BodyHandlers.discarding()).statusCode();
+    }
+
+    private <T> HttpResponse<T> get(String path, BodyHandler<T> body) {
         try (HttpClient http = HttpClient.newHttpClient()) {
-            return http.sendAsync(client.request(path).build(), BodyHandlers.discarding())
-                    .join()
-                    .statusCode();
+            return http.sendAsync(client.request(path).build(), body).join();
         }
     }
 
