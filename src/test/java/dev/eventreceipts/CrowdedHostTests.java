@@ -140,6 +140,17 @@ class CrowdedHostTests {
     }
 
     @Test
+    void hostReadsCloudEventsInItsOwnController() {
+        ReceiverClient sender = user.withoutValidation();
+
+        Response response = sender.post("/own-events", ReceiverClient.headers("own"), PAID);
+
+        assertThat(response.status()).as(response.text()).isEqualTo(200);
+        assertThat(response.text()).isEqualTo("own " + PAID);
+        assertThat(operator.items("/receipts", "own")).isEmpty();
+    }
+
+    @Test
     void hostDoesNotBeginToReadYaml() {
         assertThat(user.post("/orders", Map.of("Content-Type", "application/yaml"), "orderId: a")
                         .text())
