@@ -81,22 +81,32 @@ public final class EventReceiptsAutoConfiguration {
     }
 
     /**
-     * Answers requests for the receiver's URLs, except those that need the application's login. This filter runs after
-     * the filters for forwarded headers, metrics and sessions, and before those for forms and security.
+     * Is a class of its own, because Spring loads the servlet API for these annotations before it tests a class's
+     * conditions.
      */
-    @Bean
-    @FilterRegistration(
-            order = Ordered.HIGHEST_PRECEDENCE + 100,
-            dispatcherTypes = {DispatcherType.REQUEST, DispatcherType.ERROR})
-    Filter eventReceiptsFilter(ObjectProvider<ReceiverContext> provider) {
-        return answerOwnRequests(provider, (router, request) -> !router.needsLoginOfHost(request));
-    }
+    @Configuration(proxyBeanMethods = false)
+    static class Filters {
 
-    /** Handles operators' requests after the application's security filters, if they use the application's login. */
-    @Bean
-    @FilterRegistration(order = Ordered.LOWEST_PRECEDENCE, dispatcherTypes = DispatcherType.REQUEST)
-    Filter eventReceiptsFilterAfterLogin(ObjectProvider<ReceiverContext> provider) {
-        return answerOwnRequests(provider, RequestRouter::needsLoginOfHost);
+        /**
+         * Answers requests for the receiver's URLs, except those that need the application's login. This filter runs
+         * after the filters for forwarded headers, metrics and sessions, and before those for forms and security.
+         */
+        @Bean
+        @FilterRegistration(
+                order = Ordered.HIGHEST_PRECEDENCE + 100,
+                dispatcherTypes = {DispatcherType.REQUEST, DispatcherType.ERROR})
+        Filter eventReceiptsFilter(ObjectProvider<ReceiverContext> provider) {
+            return answerOwnRequests(provider, (router, request) -> !router.needsLoginOfHost(request));
+        }
+
+        /**
+         * Handles operators' requests after the application's security filters, if they use the application's login.
+         */
+        @Bean
+        @FilterRegistration(order = Ordered.LOWEST_PRECEDENCE, dispatcherTypes = DispatcherType.REQUEST)
+        Filter eventReceiptsFilterAfterLogin(ObjectProvider<ReceiverContext> provider) {
+            return answerOwnRequests(provider, RequestRouter::needsLoginOfHost);
+        }
     }
 
     /** Hides the receiver's secrets in {@code /actuator/env}, even if the application shows values there. */

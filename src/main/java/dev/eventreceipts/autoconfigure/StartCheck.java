@@ -52,6 +52,7 @@ final class StartCheck implements BeanFactoryPostProcessor {
         }
         String[] dataSources = beans.getBeanNamesForType(DataSource.class, true, false);
         if (beans.getRegisteredScope(WebApplicationContext.SCOPE_REQUEST) == null) {
+            requireServletApi(environment, beans.getBeanClassLoader());
             logMissingWebServer(environment);
         } else if (dataSources.length > 1) {
             throw new InvalidSetupException(
@@ -66,6 +67,18 @@ final class StartCheck implements BeanFactoryPostProcessor {
                             + " or set event-receipts.enabled to false.");
         } else {
             log.info("Event Receipts is off, because the application has no DataSource");
+        }
+    }
+
+    /**
+     * An application without the servlet API is no one-off command of a web application, so its listeners would never
+     * run.
+     */
+    private static void requireServletApi(Environment environment, @Nullable ClassLoader classLoader) {
+        if (hasSettings(environment) && !ClassUtils.isPresent("jakarta.servlet.Servlet", classLoader)) {
+            throw new InvalidSetupException(
+                    "The application has settings below event-receipts, but lacks the servlet API, so no listener would run.",
+                    "Add the dependency org.springframework.boot:spring-boot-starter-webmvc, or set event-receipts.enabled to false.");
         }
     }
 
