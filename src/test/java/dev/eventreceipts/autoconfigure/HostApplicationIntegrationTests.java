@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -39,11 +40,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
-import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -57,7 +60,10 @@ import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.Assert;
 import org.springframework.validation.Validator;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
@@ -160,6 +166,34 @@ class HostApplicationIntegrationTests {
             return new JdbcTransactionManager(dataSource);
         }
 
+        /** Books each event through the JDBC manager, and fails in its first attempt. */
+        @Bean
+        EventHandler batch(JdbcTemplate jdbc, @Qualifier("batchTransactions") PlatformTransactionManager manager) {
+            var joining = new TransactionTemplate(manager);
+            var separate = new TransactionTemplate(manager);
+            separate.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+            return (receipt, event) -> {
+                Consumer<String> add =
+                        name -> jdbc.update("insert into handled values (?, ?, true)", event.getId(), name);
+                add.accept("own");
+                separate.executeWithoutResult(_ -> add.accept("audit"));
+                TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                        joining.executeWithoutResult(_ -> add.accept("after the commit"));
+                    }
+                });
+                boolean isFirst = receipt.attempt() == 1;
+                joining.executeWithoutResult(transaction -> {
+                    add.accept("joined");
+                    if (isFirst && "rolls back".equals(event.getSubject())) {
+                        transaction.setRollbackOnly();
+                    }
+                });
+                Assert.state(!(isFirst && "throws".equals(event.getSubject())), "the first attempt fails");
+            };
+        }
+
         @Bean
         Mailer mailer() {
             return new Mailer();
@@ -227,6 +261,7 @@ class HostApplicationIntegrationTests {
             writeContract(handler, handler);
         }
         writeContract("audit", "auditor");
+        writeContract("batch", "batch");
         writeContract("hasty", "hasty");
         writeContract("moving", "second");
         application = new SpringApplicationBuilder(Application.class)
@@ -282,9 +317,13 @@ class HostApplicationIntegrationTests {
         await().untilAsserted(() -> assertThat(handlersOf(event)).containsExactlyInAnyOrder(handlers));
     }
 
-    @Test
-    void startupWarnsOfASecondTransactionManager(CapturedOutput log) {
-        assertThat(log).containsOnlyOnce("uses the same DataSource").contains("manager batchTransactions uses");
+    @ParameterizedTest
+    @ValueSource(strings = {"throws", "rolls back"})
+    void secondTransactionManagerJoinsUnlessItRequiresANewTransaction(String firstAttempt) {
+        String event = deliver("batch", firstAttempt);
+
+        await().until(() -> handlersOf(event).contains("after the commit"));
+        assertThat(handlersOf(event)).containsExactlyInAnyOrder("own", "joined", "audit", "audit", "after the commit");
     }
 
     @Test

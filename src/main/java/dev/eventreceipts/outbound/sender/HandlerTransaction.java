@@ -7,11 +7,15 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -63,7 +67,7 @@ final class HandlerTransaction extends HandlerExecution implements TransactionSy
             try {
                 outboxStore.limitIdleTime(timeout);
                 // 2. Call the handler.
-                callHandler(call);
+                callWithJoinableConnection(call);
             } finally {
                 forgetConnectionAfterCompletion();
             }
@@ -72,6 +76,38 @@ final class HandlerTransaction extends HandlerExecution implements TransactionSy
             // 3. Confirm the messages, provided that this instance still has their lease.
             outboxStore.confirm(batch, HandlerMode.EXACTLY_ONCE.success(), startedAt);
         }); // 4. Commit. Any exception above rolls back instead.
+    }
+
+    /**
+     * Lets a JDBC transaction manager of the same {@code DataSource} join this transaction. JPA's manager shares its
+     * connection without saying that it has a transaction, so the other manager would commit the handler's changes.
+     */
+    private void callWithJoinableConnection(Handler.Call call) {
+        if (template.getTransactionManager() instanceof DataSourceTransactionManager) {
+            callHandler(call);
+            return;
+        }
+        var shared = (ConnectionHolder) Objects.requireNonNull(TransactionSynchronizationManager.getResource(database));
+        var joinable = new ConnectionHolder(shared.getConnection(), /* transactionActive= */ true);
+        joinable.requested();
+        if (shared.hasTimeout()) {
+            joinable.setTimeoutInMillis(shared.getTimeToLiveInMillis());
+        }
+        bind(joinable);
+        try {
+            callHandler(call);
+        } finally {
+            bind(shared); // Work after the commit begins a transaction of its own.
+        }
+        if (joinable.isRollbackOnly()) {
+            throw new UnexpectedRollbackException(
+                    "Transaction rolled back because it has been marked as rollback-only");
+        }
+    }
+
+    private void bind(ConnectionHolder holder) {
+        TransactionSynchronizationManager.unbindResourceIfPossible(database);
+        TransactionSynchronizationManager.bindResource(database, holder);
     }
 
     @Override

@@ -123,15 +123,6 @@ final class HandlerTransactionFactory {
 
     /** Logs a warning for each setup in which handlers would not behave as the manual promises. */
     void warnAboutLimits(List<TargetSettings> handlers) {
-        application.getBeansOfType(PlatformTransactionManager.class).forEach((name, other) -> {
-            if (!other.equals(manager) && database.equals(dataSourceOf(other))) {
-                log.warn(
-                        "The transaction manager {} uses the same DataSource as the primary one. What a handler writes"
-                                + " through it is committed at once, and is written again after a failure. Use only"
-                                + " the primary transaction manager in handlers",
-                        name);
-            }
-        });
         if (DataSourceUnwrapper.unwrap(database, AbstractRoutingDataSource.class) != null) {
             log.warn("The primary DataSource routes connections. A handler's transaction begins before the handler can"
                     + " choose a tenant, so it writes to the default database. To write to another one, use"
