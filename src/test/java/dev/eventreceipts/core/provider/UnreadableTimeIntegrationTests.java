@@ -79,6 +79,24 @@ class UnreadableTimeIntegrationTests {
         }
     }
 
+    @Test
+    void timeThatIsAnObjectOrAListIsUnreadable() throws IOException {
+        declare("latest", "mode: latest", "");
+        try (WebServer target = new WebServer(WebServer.answer(200));
+                RunningReceiver receiver = start(target, "{/at}")) {
+            for (String time : List.of("{\"seconds\": 1}", "[2026, 3, 1]", "null")) {
+                String json = """
+                        {"id": "%s", "type": "changed", "at": %s, "contact": "c", "revision": 1}""".formatted(time.length(), time);
+                receiver.receipts().receive("crm", Map.of(), json.getBytes(StandardCharsets.UTF_8));
+            }
+
+            ReceiverClient operator = receiver.client().asOperator("ada");
+            assertThat(operator.get("/rejections?reason=invalid-data-time").items())
+                    .hasSize(2);
+            assertThat(operator.get("/receipts").items()).hasSize(1);
+        }
+    }
+
     private void declare(String id, String order, String target) {
         contracts.write(id, """
                 id: %s
