@@ -14,9 +14,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +37,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.http.HttpHeaders;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.security.crypto.bcrypt.BCrypt;
 import org.springframework.validation.Validator;
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 
@@ -88,6 +92,45 @@ class ApplicationStartIntegrationTests {
             assertThat(log)
                     .contains("/event-receipts/events. Console: http://localhost:", "Contracts: none")
                     .contains("Every delivery is rejected with 401", "There is no contract", TRIAL);
+        }
+    }
+
+    @Test
+    void generatedPasswordWorksOnlyOnThisMachine(CapturedOutput log) {
+        try (var application = startApplication()) {
+            ReceiverClient operator = client(application).as(generatedLogin(log));
+
+            assertThat(operator.get("/consumers").status()).isEqualTo(200);
+            Response remote = operator.send(operator.request("/consumers")
+                    .header("X-Forwarded-For", "203.0.113.9")
+                    .build());
+            assertThat(remote.status()).isEqualTo(401);
+            assertThat(List.of(remote.at("/detail"), log.getAll()))
+                    .allSatisfy(text ->
+                            assertThat(text).contains("only on localhost", "event-receipts.operators.<name>.password"));
+        }
+    }
+
+    @Test
+    void strangerBehindAProxyLocksOutOnlyTheirOwnAddress() {
+        try (var application = startApplication(
+                "event-receipts.operators.ada.password=" + BCrypt.hashpw("right", BCrypt.gensalt(4)))) {
+            BiFunction<String, String, Integer> logIn = (forwardedFor, password) -> {
+                ReceiverClient ada = client(application).asOperator("ada", password);
+                return ada.send(ada.request("/consumers")
+                                .header("X-Forwarded-For", forwardedFor)
+                                .build())
+                        .status();
+            };
+
+            assertThat(IntStream.range(0, 30).mapToObj(i -> logIn.apply("10.0.0." + i + ", 192.0.2.1", "guess")))
+                    .containsOnly(401, 429)
+                    .contains(429);
+            assertThat(logIn.apply("192.0.2.2", "right")).isEqualTo(200);
+
+            // A proxy that passes on forged addresses has a limit as a whole.
+            assertThat(IntStream.range(0, 250).mapToObj(i -> logIn.apply("198.51.100." + i, "guess")))
+                    .contains(429);
         }
     }
 

@@ -19,6 +19,7 @@ class LoginPage {
     String show(Model model) {
         boolean hasSingleSignOn = security.oidc() != null;
         model.addAttribute("hasSingleSignOn", hasSingleSignOn)
+                .addAttribute("hasOperators", security.hasOperators())
                 .addAttribute(
                         "hasPasswords",
                         !hasSingleSignOn || !security.operators().isEmpty());

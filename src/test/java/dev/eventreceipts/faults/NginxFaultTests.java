@@ -32,6 +32,43 @@ class NginxFaultTests {
     @TempDir
     Path directory;
 
+    /** The port for producers. The tests choose the operators' port. */
+    private final int publicPort = PackagedReceiver.freePort();
+
+    NginxFaultTests() throws IOException {}
+
+    @Test
+    void publicPortServesOnlyProducers() throws Exception {
+        try (RunningReceiver receiver =
+                RunningReceiver.start(OnH2.Database.newDatabase(), "--spring.config.import=classpath:secured.yaml")) {
+            int port = PackagedReceiver.freePort();
+            Process nginx = start(port, receiver.port());
+            try {
+                ReceiverClient inside = new ReceiverClient(port).asOperator("ada");
+                ReceiverClient outside = new ReceiverClient(publicPort).withoutValidation();
+                await().ignoreExceptions().until(() -> inside.get("/receipts").status() == 200);
+
+                assertThat(List.of(
+                                "/",
+                                "/receipts",
+                                "/events.jsonl",
+                                "/console/login",
+                                "/actuator/prometheus",
+                                "/webhooks/../receipts"))
+                        .allSatisfy(path -> assertThat(
+                                        outside.asOperator("ada").get(path).status())
+                                .isEqualTo(404));
+                assertThat(List.of("/events", "/events/check", "/webhooks/nobody", "/api/stripe"))
+                        .allSatisfy(path -> assertThat(
+                                        outside.post(path, Map.of(), "{}").text())
+                                .contains("urn:event-receipts:problem:"));
+            } finally {
+                nginx.destroy();
+                nginx.waitFor();
+            }
+        }
+    }
+
     @Test
     void slowHeadersBlockNobodyAndTokensAreNotLogged() throws Exception {
         List<RawHttp> attackers = new ArrayList<>();
@@ -39,10 +76,11 @@ class NginxFaultTests {
             int port = PackagedReceiver.freePort();
             Process nginx = start(port, receiver.port());
             try {
-                ReceiverClient client = new ReceiverClient(port);
+                ReceiverClient client = new ReceiverClient(publicPort);
+                ReceiverClient operator = new ReceiverClient(port);
                 String data = ReceiverClient.data(1, "paid");
                 await().ignoreExceptions()
-                        .until(() -> client.get("/actuator/health/readiness").status() == 200);
+                        .until(() -> operator.get("/actuator/health/readiness").status() == 200);
                 Map<String, String> headers = ReceiverClient.headers("long");
                 headers.put("ce-note", "n".repeat(63 * 1024));
                 assertThat(client.post("/events?access_token=secret", headers, data)
@@ -59,10 +97,10 @@ class NginxFaultTests {
                         .contains("urn:event-receipts:problem:");
                 // only X-Forwarded-For tells these two apart
                 assertThat(receiver.client().get("/receipts").status()).isEqualTo(200);
-                assertThat(client.get("/receipts").status()).isEqualTo(403);
+                assertThat(operator.get("/receipts").status()).isEqualTo(403);
 
                 for (int i = 0; i < 1_010; i++) {
-                    attackers.add(new RawHttp(port));
+                    attackers.add(new RawHttp(publicPort));
                     attackers.get(i).send("POST /events?access_token=secret HTTP/1.1\r\nHost: a\r\nSlow: ");
                 }
                 try (RawHttp newcomer = new RawHttp(port)) {
@@ -147,10 +185,11 @@ class NginxFaultTests {
                 await().ignoreExceptions()
                         .until(() -> client.get("/actuator/health/readiness").status() == 200);
 
-                assertThat(client.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
+                ReceiverClient producer = new ReceiverClient(publicPort);
+                assertThat(producer.binary(ReceiverClient.newId(), ReceiverClient.data(1, "paid"))
                                 .status())
                         .isEqualTo(201);
-                assertThat(client.post("/webhooks/nobody", Map.of(), "{}").text())
+                assertThat(producer.post("/webhooks/nobody", Map.of(), "{}").text())
                         .contains("urn:event-receipts:problem:");
                 assertThat(client.withoutValidation()
                                 .post("/replays", Map.of(), "{}")
@@ -178,8 +217,8 @@ class NginxFaultTests {
                         .until(() -> client.get("/actuator/health/readiness").status() == 200);
 
                 try (LargeExport export = new LargeExport(client.asOperator("ada"), "/events.jsonl")) {
-                    LargeExport.awaitRefusalOfStalledUpload(port);
-                    LargeExport.awaitRefusalOfStalledUpload(port);
+                    LargeExport.awaitRefusalOfStalledUpload(publicPort);
+                    LargeExport.awaitRefusalOfStalledUpload(publicPort);
 
                     assertThat(export.countLines()).isEqualTo(LargeExport.EVENTS);
                 }
@@ -197,7 +236,9 @@ class NginxFaultTests {
     private Process start(int port, String servers) throws IOException {
         String configuration = Files.readString(Project.file("src/docs/nginx.conf"))
                 .replace("127.0.0.1:8080", servers)
-                .replace("listen 80;", "listen 127.0.0.1:" + port + ";")
+                .replace("listen 127.0.0.1:8081;", "listen 127.0.0.1:" + port + ";")
+                .replace("listen 80;", "listen 127.0.0.1:" + publicPort + ";")
+                .replace("# location = /api/stripe", "location = /api/stripe")
                 .replace("/run/", directory + "/")
                 .replace("/var/log/nginx/", directory + "/");
         Path file = Files.writeString(directory.resolve("nginx.conf"), configuration);

@@ -6,7 +6,9 @@ import dev.eventreceipts.support.web.ProblemType;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.ConsumptionProbe;
 import io.micrometer.core.instrument.MeterRegistry;
+import jakarta.servlet.http.HttpServletRequest;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -18,8 +20,6 @@ import org.springframework.security.core.token.Sha512DigestUtils;
 import org.springframework.security.crypto.bcrypt.BCryptPasswordEncoder;
 import org.springframework.stereotype.Component;
 import org.springframework.util.ConcurrentLruCache;
-import org.springframework.web.context.request.RequestContextHolder;
-import org.springframework.web.context.request.ServletRequestAttributes;
 
 /**
  * Verifies passwords, and limits wrong ones per client. The digest of a correct password is cached, because bcrypt
@@ -33,6 +33,9 @@ class PasswordVerifier extends BCryptPasswordEncoder {
 
     static final int FAILURES_PER_MINUTE = 10;
 
+    /** The limit for all clients behind one proxy, which may pass on an address that a client has forged. */
+    static final int FAILURES_PER_PEER = 10 * FAILURES_PER_MINUTE;
+
     /** How many requests may wait for a password check. Each may block one of Tomcat's 200 threads. */
     private static final int MAX_WAITING = 100;
 
@@ -45,6 +48,8 @@ class PasswordVerifier extends BCryptPasswordEncoder {
     }
 
     private final ConcurrentLruCache<String, Client> clients = new ConcurrentLruCache<>(10_000, _ -> new Client());
+    private final ConcurrentLruCache<String, Bucket> peers =
+            new ConcurrentLruCache<>(10_000, _ -> Buckets.refilledEachMinute(FAILURES_PER_PEER));
     private final Semaphore cpu = new Semaphore(1, true);
     private final AtomicInteger waiting = new AtomicInteger();
     private final Set<String> verifiedDigests = ConcurrentHashMap.newKeySet();
@@ -56,19 +61,23 @@ class PasswordVerifier extends BCryptPasswordEncoder {
 
     @Override
     protected boolean matchesNonNull(String password, String hash) {
-        String network = RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes request
-                ? RequestOrigin.networkOf(request.getRequest())
-                : "";
-        String digest = Sha512DigestUtils.shaHex(hash + password);
-        return matches(network, digest, () -> super.matchesNonNull(password, hash));
+        Optional<HttpServletRequest> request = RequestOrigin.findCurrentRequest();
+        return matches(
+                request.map(RequestOrigin::networkOf).orElse(""),
+                request.map(RequestOrigin::clientOf).orElse(""),
+                Sha512DigestUtils.shaHex(hash + password),
+                () -> super.matchesNonNull(password, hash));
     }
 
     /**
+     * @param peer the network of the other end of the connection, which may be a proxy
+     * @param network the client's
      * @param digest of the password, salted with the hash that it should match
      * @throws ProblemException with 429 if the client has sent too many wrong passwords, or too many requests wait
      */
-    boolean matches(String network, String digest, BooleanSupplier comparison) {
+    boolean matches(String peer, String network, String digest, BooleanSupplier comparison) {
         Client client = findClient(network);
+        Bucket failuresOfPeer = findFailuresOf(peer);
         // A client's requests are checked one at a time. Those that wait for an earlier request of the same client may
         // fill only half of the queue, so that other clients can still log in.
         return holding(client.turn, MAX_WAITING / 2, () -> {
@@ -77,6 +86,11 @@ class PasswordVerifier extends BCryptPasswordEncoder {
             ConsumptionProbe attempt = client.failures.tryConsumeAndReturnRemaining(1);
             if (!attempt.isConsumed()) {
                 throw tooMany(Duration.ofNanos(attempt.getNanosToWaitForRefill()));
+            }
+            ConsumptionProbe ofPeer = failuresOfPeer.tryConsumeAndReturnRemaining(1);
+            if (!ofPeer.isConsumed()) {
+                client.failures.addTokens(1);
+                throw tooMany(Duration.ofNanos(ofPeer.getNanosToWaitForRefill()));
             }
             if (!verifiedDigests.contains(digest) && !holding(cpu, MAX_WAITING, comparison)) {
                 AuthenticationMetrics.countFailure(metrics, "none", "wrong-password");
@@ -90,6 +104,7 @@ class PasswordVerifier extends BCryptPasswordEncoder {
             }
             verifiedDigests.add(digest);
             client.failures.addTokens(1);
+            failuresOfPeer.addTokens(1);
             return true;
         });
     }
@@ -100,6 +115,10 @@ class PasswordVerifier extends BCryptPasswordEncoder {
      */
     private synchronized Client findClient(String network) {
         return clients.get(network);
+    }
+
+    private synchronized Bucket findFailuresOf(String peer) {
+        return peers.get(peer);
     }
 
     private boolean holding(Semaphore permit, int maxWaiting, BooleanSupplier work) {

@@ -6,11 +6,15 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.springframework.http.HttpHeaders;
+import org.springframework.web.context.request.RequestContextHolder;
+import org.springframework.web.context.request.ServletRequestAttributes;
 import org.springframework.web.cors.CorsUtils;
 
 /** Determines where a request comes from, by its headers and IP addresses. It ignores credentials. */
@@ -19,6 +23,10 @@ public final class RequestOrigin {
     private static final Pattern LOCAL_NAME = Pattern.compile("(?i)localhost|127(\\.\\d+){3}|\\[::1]");
 
     private static final Pattern LOOPBACK = Pattern.compile("127\\..*|[0:]+1");
+
+    /** The addresses of RFC 1918, RFC 6598 and RFC 4193, and loopback addresses, as Tomcat writes them. */
+    private static final Pattern PRIVATE = Pattern.compile(
+            "(127|10|192\\.168|172\\.(1[6-9]|2\\d|3[01])|100\\.(6[4-9]|[7-9]\\d|1[01]\\d|12[0-7]))\\..*|[0:]+1|f[cd]\\w\\w:.*");
 
     private static final List<String> PROXY_HEADERS =
             List.of("Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP");
@@ -38,14 +46,37 @@ public final class RequestOrigin {
             // client can choose.
             return networkOf(wrapper.getRequest());
         }
-        Matcher ipV4 = IP_V4.matcher(request.getRemoteAddr());
+        return networkOf(request.getRemoteAddr());
+    }
+
+    /**
+     * Like {@link #networkOf(ServletRequest)}, but for the client of a proxy on a private network. Only the last
+     * address in {@code X-Forwarded-For} comes from that proxy.
+     */
+    static String clientOf(HttpServletRequest request) {
+        if (request instanceof ServletRequestWrapper wrapper) {
+            return clientOf((HttpServletRequest) wrapper.getRequest());
+        }
+        String forwarded = String.join(",", Collections.list(request.getHeaders("X-Forwarded-For")));
+        return forwarded.isBlank() || !PRIVATE.matcher(request.getRemoteAddr()).matches()
+                ? networkOf(request)
+                : networkOf(forwarded.substring(forwarded.lastIndexOf(',') + 1).strip());
+    }
+
+    static Optional<HttpServletRequest> findCurrentRequest() {
+        return RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current
+                ? Optional.of(current.getRequest())
+                : Optional.empty();
+    }
+
+    private static String networkOf(String remote) {
+        Matcher ipV4 = IP_V4.matcher(remote);
         if (ipV4.matches()) {
             return ipV4.group(1);
         }
         try {
             // The brackets prevent a DNS lookup.
-            InetAddress address =
-                    InetAddress.getByName("[" + request.getRemoteAddr().replaceAll("^\\[|[%\\]].*", "") + "]");
+            InetAddress address = InetAddress.getByName("[" + remote.replaceAll("^\\[|[%\\]].*", "") + "]");
             return address instanceof Inet6Address
                     ? HexFormat.of().formatHex(address.getAddress(), 0, 6).replaceAll(".{4}", "$0:") + ":/48"
                     : address.getHostAddress();

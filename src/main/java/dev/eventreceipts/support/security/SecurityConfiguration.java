@@ -69,13 +69,15 @@ class SecurityConfiguration {
             "default-src 'self'; img-src 'self' data:; base-uri 'none'; frame-ancestors 'none'; form-action 'self'";
 
     private final boolean open;
+    private final boolean hasGeneratedPassword;
     private final @Nullable SingleSignOn singleSignOn;
     private final Collection<Operator> operators;
 
     SecurityConfiguration(SecurityProperties properties, LocalAccess localAccess) throws MalformedURLException {
         this.open = localAccess.isOpen();
         this.singleSignOn = properties.oidc() == null ? null : new SingleSignOn(properties.oidc());
-        this.operators = !properties.hasOperators() && !open
+        this.hasGeneratedPassword = !properties.hasOperators() && !open;
+        this.operators = hasGeneratedPassword
                 ? List.of(generateOperator())
                 : properties.operators().values();
     }
@@ -208,6 +210,7 @@ class SecurityConfiguration {
     UserDetailsService users() {
         return name -> operators.stream()
                 .filter(operator -> operator.name().equalsIgnoreCase(name))
+                .filter(_ -> !hasGeneratedPassword || isFromThisMachine())
                 .findFirst()
                 .map(operator -> User.withUsername(operator.name())
                         .password(operator.password())
@@ -216,13 +219,21 @@ class SecurityConfiguration {
                 .orElseThrow(() -> new UsernameNotFoundException("No operator has this name"));
     }
 
+    /** Many people can read a log, so the generated password is valid only on this machine. */
+    private static boolean isFromThisMachine() {
+        return RequestOrigin.findCurrentRequest()
+                .filter(request -> !RequestOrigin.isOtherMachine(request))
+                .isPresent();
+    }
+
     /** Generates an operator and logs the password, as Spring Boot does for an application without users. */
     private static Operator generateOperator() {
         String name = "operator";
         String password = UUID.randomUUID().toString();
         LOG.warn(
                 "Sign in to Event Receipts as {} with the generated password {} (it changes at each startup)."
-                        + " For production, configure event-receipts.operators",
+                        + " It works only on localhost, without a proxy. To sign in from elsewhere, set"
+                        + " event-receipts.operators.<name>.password to a bcrypt hash, and .role to admin",
                 name,
                 password);
         return new Operator(name, BCrypt.hashpw(password, BCrypt.gensalt()), Role.ADMIN);

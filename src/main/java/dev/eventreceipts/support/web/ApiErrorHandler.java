@@ -120,7 +120,8 @@ class ApiErrorHandler extends ResponseEntityExceptionHandler {
             case 401 ->
                 ProblemType.UNAUTHORIZED.problem(
                         "Log in as an operator. A token needs the issuer and the audience of"
-                                + " event-receipts.oidc. Without operators, the receiver logs a generated password at startup.");
+                                + " event-receipts.oidc. The password that the receiver generates and logs works only on localhost."
+                                + " To log in from elsewhere, set event-receipts.operators.<name>.password to a bcrypt hash, and .role to admin.");
             case 403 ->
                 ProblemType.FORBIDDEN.problem(
                         "Reading requires the role viewer. Changes require the role admin, and a valid CSRF token if they come"

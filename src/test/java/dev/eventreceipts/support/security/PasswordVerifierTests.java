@@ -49,8 +49,8 @@ class PasswordVerifierTests {
 
     @Test
     void floodOfGuessesIsLimitedAndAnotherAddressGoesFirst() throws InterruptedException {
-        passwords.matches("192.0.2.3", "cached", () -> true);
-        passwords.matches("192.0.2.2", "typo", () -> false);
+        passwords.matches("192.0.2.3", "192.0.2.3", "cached", () -> true);
+        passwords.matches("192.0.2.2", "192.0.2.2", "typo", () -> false);
         CompletableFuture<Void> go = new CompletableFuture<>();
         List<String> compared = new CopyOnWriteArrayList<>();
         List<String> accepted = new CopyOnWriteArrayList<>();
@@ -59,7 +59,7 @@ class PasswordVerifierTests {
             String password = i == 200 ? "right" : i == 20 ? "cached" : "guess " + i;
             String address = i < 200 ? "192.0.2.1" : "192.0.2.2";
             Thread request = new Thread(() -> catchThrowable(() -> {
-                if (passwords.matches(address, password, () -> {
+                if (passwords.matches(address, address, password, () -> {
                     go.join();
                     compared.add(password);
                     return password.equals("right");

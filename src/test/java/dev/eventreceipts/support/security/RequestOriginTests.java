@@ -35,6 +35,22 @@ class RequestOriginTests {
         assertThat(RequestOrigin.networkOf(forged)).isEqualTo(network);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "10.1.2.3, 192.0.2.7",
+        "100.64.0.1, 192.0.2.7",
+        "fd00:0:0:0:0:0:0:1, 192.0.2.7",
+        "203.0.113.9, 203.0.113.9"
+    })
+    void onlyAPrivatePeerCanNameItsClient(String peer, String client) {
+        var request = new MockHttpServletRequest();
+        request.setRemoteAddr(peer);
+        request.addHeader("X-Forwarded-For", "198.51.100.1");
+        request.addHeader("X-Forwarded-For", "198.51.100.2, 192.0.2.7:4711");
+
+        assertThat(RequestOrigin.clientOf(request)).isEqualTo(client);
+    }
+
     private static MockHttpServletRequest request(String host) {
         MockHttpServletRequest request = new MockHttpServletRequest();
         request.setServerPort(8080);
