@@ -36,6 +36,7 @@ public final class DeliveryResponseFactory {
      * @param effect whether at least one consumer has recorded the event for the first time
      * @param omitted how many receipts are not listed because of the {@link ResponseLimit}; null if all are
      * @param erased whether the event was erased, so that nothing of this delivery is stored
+     * @param detail why a replay has left out a consumer; absent if it has not
      */
     public record Recorded(
             @Nullable Integer status,
@@ -44,7 +45,8 @@ public final class DeliveryResponseFactory {
             EventSummary event,
             List<ReceiptView> receipts,
             @Nullable Integer omitted,
-            boolean erased) {}
+            boolean erased,
+            @Nullable String detail) {}
 
     /**
      * The response to a batch: each item is shaped like the response to a single event.
@@ -56,17 +58,17 @@ public final class DeliveryResponseFactory {
     /** The response to a delivery or a replay. */
     public static ResponseEntity<Object> respond(DeliveryService.Result delivery) {
         List<RecordingResult> results = delivery.results();
-        return delivery.batch() ? batch(results) : single(results.getFirst());
+        return delivery.batch() ? batch(results) : single(results.getFirst(), delivery.leftOut());
     }
 
-    private static ResponseEntity<Object> single(RecordingResult result) {
+    private static ResponseEntity<Object> single(RecordingResult result, @Nullable String leftOut) {
         ResponseEntity.BodyBuilder response = json(statusOf(result));
         result.receipts().stream()
                 .filter(entry -> !entry.duplicate() && result.rejections().isEmpty())
                 .findFirst()
                 .ifPresent(entry ->
                         response.header(HttpHeaders.LOCATION, entry.receipt().href()));
-        return response.body(body(result, null));
+        return response.body(body(result, null, leftOut));
     }
 
     /** Begins a response whose body is JSON or, for an error, problem details. */
@@ -177,15 +179,29 @@ public final class DeliveryResponseFactory {
      * the problem detail of its first rejection.
      */
     private static Object body(RecordingResult result, @Nullable Integer status) {
+        return body(result, status, null);
+    }
+
+    private static Object body(RecordingResult result, @Nullable Integer status, @Nullable String leftOut) {
         List<ReceiptView> receipts = new ArrayList<>(1);
         result.receipts().forEach(entry -> receipts.add(entry.receipt()));
         Integer omitted = result.omittedReceipts() == 0 ? null : result.omittedReceipts();
         if (result.rejections().isEmpty()) {
             return new Recorded(
-                    status, result.state(), result.hasEffect(), result.event(), receipts, omitted, result.erased());
+                    status,
+                    result.state(),
+                    result.hasEffect(),
+                    result.event(),
+                    receipts,
+                    omitted,
+                    result.erased(),
+                    leftOut);
         }
         RejectionDetails rejection = result.rejections().getFirst();
         ProblemDetail problem = problem(rejection.violations());
+        if (leftOut != null) {
+            problem.setDetail(leftOut + " " + problem.getDetail());
+        }
         problem.setProperty("state", rejection.state());
         problem.setProperty("effect", result.hasEffect());
         problem.setProperty("event", result.event());

@@ -34,6 +34,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Service;
 
 /** Tests the stored inputs of rejections against the active contracts and the existing receipts. Writes nothing. */
@@ -111,13 +112,42 @@ public class DryRunService {
 
     /**
      * Reads the inputs with the verdicts of the consumers that a replay delivers to: the consumer that has rejected the
-     * event, and the consumers that have subscribed to its type since.
+     * event, and the consumers that have subscribed to its type since. A consumer that {@linkplain #lacksRequest lacks
+     * the request} is left out.
      */
     List<StoredInput> readForReplay(List<Rejection> rejections) {
         Contracts snapshot = contracts.fresh();
         return rejections.stream()
-                .map(rejection -> read(rejection, snapshot, event -> verdictsInReplay(rejection, event, snapshot)))
+                .map(rejection -> read(
+                        rejection,
+                        snapshot,
+                        event -> verdictsInReplay(rejection, event, snapshot)
+                                .filter(verdict -> !lacksRequest(rejection, verdict.consumer(), snapshot))))
                 .toList();
+    }
+
+    /**
+     * Whether the consumer forwards requests, but the rejection was stored without its request. A receipt would then
+     * make the provider's redelivery a duplicate.
+     */
+    private static boolean lacksRequest(Rejection rejection, String consumer, Contracts snapshot) {
+        return snapshot.find(consumer).filter(ConsumerContract::forwards).isPresent()
+                && rejection.delivery().request() == null;
+    }
+
+    /** Explains that {@link #readForReplay} has left out a consumer; null if it has not. */
+    static @Nullable String describeLeftOut(StoredInput input) {
+        Rejection rejection = input.rejection();
+        return input.validEvents().stream()
+                .flatMap(valid -> valid.contracts().subscribers(valid.event().type(), rejection.producer()).stream()
+                        .map(ConsumerContract::id)
+                        .filter(id ->
+                                !rejection.offeredTo().contains(id) && lacksRequest(rejection, id, valid.contracts())))
+                .findFirst()
+                .map(
+                        id -> id
+                                + " was left out, because the event was stored without the original request that forward-to needs. Ask the provider to send the webhook again.")
+                .orElse(null);
     }
 
     /**

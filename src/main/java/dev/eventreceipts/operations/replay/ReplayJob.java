@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param failure why the replay has failed
  * @param total how many inputs there were at the start. Some may have been closed since
  * @param done how many inputs were processed
- * @param results the number of inputs per result: a state such as {@code effect-recorded}, {@code filtered}, or the
- *     reason for a rejection
+ * @param results the number of inputs per result: a state such as {@code effect-recorded}, {@code filtered},
+ *     {@code recorded-but-not-forwarded} if {@code forward-to} lacks the original request, or the reason for a
+ *     rejection
  * @param rate the maximum number of inputs per second
  */
 @Schema(name = "Replay")
@@ -38,8 +39,10 @@ public record ReplayJob(
         Instant createdAt,
         @Nullable Instant endedAt) {
 
-    private static final Set<String> ACCEPTED =
-            Set.of(DeliveryState.EFFECT_RECORDED.text(), DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED.text());
+    static final String NOT_FORWARDED = "recorded-but-not-forwarded";
+
+    private static final Set<String> ACCEPTED = Set.of(
+            DeliveryState.EFFECT_RECORDED.text(), DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED.text(), NOT_FORWARDED);
 
     static ReplayJob from(Job job, Selection selection) {
         return new ReplayJob(

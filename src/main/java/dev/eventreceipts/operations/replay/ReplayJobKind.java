@@ -128,6 +128,9 @@ class ReplayJobKind implements JobKind<Selection> {
     }
 
     private static String summarize(Result result) {
+        if (result.isAccepted() && result.leftOut() != null) {
+            return ReplayJob.NOT_FORWARDED;
+        }
         return result.isFiltered() ? EventReplayer.FILTERED : result.summary();
     }
 }

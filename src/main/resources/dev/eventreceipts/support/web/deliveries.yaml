@@ -204,7 +204,7 @@ components:
         type: { type: string }
         title: { type: string }
         status: { type: integer }
-        detail: { type: string }
+        detail: { type: string, description: "why the event is rejected, or why a replay has left out a consumer" }
         instance: { type: string }
         reason: { type: string, description: "a stable code, such as missing-id" }
 

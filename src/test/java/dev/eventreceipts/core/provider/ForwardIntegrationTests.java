@@ -627,8 +627,8 @@ class ForwardIntegrationTests {
         var contracts = new ContractDirectory();
         contracts.write("chat", "{ id: chat, from: [github], types: [message], reads: [] }");
         try (RunningReceiver old = start(database, LINE, "--event-receipts.contracts=" + contracts.path())) {
-            String earlier = send(
-                            old, "github", "github", SECRET, Map.of("X-GitHub-Event", "push"), "{\"a\":\"" + id + "\"}")
+            String push = "{\"a\":\"" + id + "\"}";
+            String earlier = send(old, "github", "github", SECRET, Map.of("X-GitHub-Event", "push"), push)
                     .at("/rejection");
             try (RunningReceiver newer =
                     start(database, LINE, FORWARD_LINE, "--event-receipts.producers.github.forward-to=${service}")) {
@@ -640,12 +640,14 @@ class ForwardIntegrationTests {
                 sendIssue(old, SECRET, "{}");
                 assertThat(forwarded(1).get(0).headers).containsKey("X-github-hook-id");
 
-                operator(newer).postJson(earlier + "/replay", "{}");
-                awaitFailureWithoutRequest(operator(newer), "forward-github");
+                assertThat(operator(newer).postJson(earlier + "/replay", "{}").at("/detail"))
+                        .startsWith("forward-github was left out");
+                send(newer, "github", "github", SECRET, Map.of("X-GitHub-Event", "push"), push);
+                assertThat(forwarded(2).get(1).body).isEqualTo(push);
 
                 String batch = "{\"events\": [{\"text\": \"" + id + "\"}, {}]}";
                 send(old, "line", "line", SECRET, Map.of(), batch);
-                assertThat(forwarded(2).get(1).body).isEqualTo(batch);
+                assertThat(forwarded(3).get(2).body).isEqualTo(batch);
 
                 contracts.write("chat", "{ id: chat, from: [line], types: [message], reads: [] }");
                 ContractDirectory.reload(old.bean(ContractRegistry.class));
@@ -689,6 +691,30 @@ class ForwardIntegrationTests {
             assertThat(request.body).isEqualTo("{ \"action\": \"opened\" }");
             assertThat(request.headers.get("X-GitHub-Event")).containsExactly("issues");
             assertThat(request.isSigned("github", SECRET)).isTrue();
+        }
+    }
+
+    @Test
+    void replayForAnotherConsumerSaysThatItLeavesOutForwardTo() {
+        String database = OnH2.Database.newDatabase();
+        var contracts = new ContractDirectory();
+        contracts.write("archive", "{ id: archive, types: ['*'], reads: [{ field: missing, type: string }] }");
+        String rejection;
+        try (RunningReceiver before = start(database, "--event-receipts.contracts=" + contracts.path())) {
+            rejection = sendIssue(before, SECRET, "{}").at("/rejection");
+        }
+        contracts.write("archive", "{ id: archive, types: ['*'], reads: [] }");
+        try (RunningReceiver after = start(
+                database,
+                "--event-receipts.contracts=" + contracts.path(),
+                "--event-receipts.producers.github.forward-to=${service}")) {
+            Response replay = operator(after).postJson(rejection + "/replay", "{}");
+
+            assertThat(replay.status()).isEqualTo(201);
+            assertThat(replay.body().findValuesAsString("consumer")).containsExactly("archive");
+            assertThat(replay.at("/detail")).startsWith("forward-github was left out");
+            sendIssue(after, SECRET, "{}");
+            assertThat(forwarded(1).getFirst().body).isEqualTo("{}");
         }
     }
 
