@@ -64,8 +64,8 @@ public interface Receipt {
     /**
      * Returns the version of the code or contract that has made the {@link #projection}.
      *
-     * @return in a listener, the {@link WebhookListener#resultVersion} of the running code; otherwise the consumer's
-     *     result version when the event was recorded
+     * @return in a listener, the {@link WebhookListener#resultVersion} of the running code; in a handler, the active
+     *     one if it accepts the event; otherwise the consumer's result version when the event was recorded
      */
     int resultVersion();
 

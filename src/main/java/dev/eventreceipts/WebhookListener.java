@@ -27,10 +27,10 @@ import java.lang.annotation.Target;
  * field, unless that is transient, an {@code Optional}, has a runtime annotation named {@code Nullable}, or has an
  * initial value other than 0, false or null. A null is a value, except for a primitive, a key or a compared value. If
  * the class marks some properties with {@code @NotNull}, {@code @NotBlank}, {@code @NotEmpty} or
- * {@code @JsonProperty(required = true)}, only those are required, and must not be null. These rules apply if the
- * class's package begins with the same two parts as that of your {@code @SpringBootApplication} or of the listener, or
- * with the same three after a shared beginning such as {@code io.github} or {@code uk.co}. Any other JavaBean has only
- * optional properties.
+ * {@code @JsonProperty(required = true)}, only those and the primitive ones are required, and must not be null. These
+ * rules apply if the class's package begins with the same two parts as that of your {@code @SpringBootApplication} or
+ * of the listener, or with the same three after a shared beginning such as {@code io.github} or {@code uk.co}. Any
+ * other JavaBean has only optional properties.
  *
  * <p>An optional number needs a wrapper type, as in {@code @Nullable Integer}. If an optional field is absent or null,
  * but an unread member beside it has a value and differs only in case, {@code _} or {@code -}, the event is rejected,
@@ -195,8 +195,7 @@ public @interface WebhookListener {
 
     /**
      * Whether equal {@linkplain #key keys} of different sources are one key, as when two producers report on the same
-     * parcel. Only {@link EventOrder#STRICT} and {@link EventOrder#ONE_AT_A_TIME} allow that. Changing the scope
-     * changes the key, so new events do not wait for those that arrived before the change.
+     * parcel. Only {@link EventOrder#STRICT} and {@link EventOrder#ONE_AT_A_TIME} allow that.
      *
      * @return {@code all} for one key across all sources; {@code source} for separate keys
      */

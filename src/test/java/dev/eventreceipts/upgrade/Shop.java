@@ -1,5 +1,6 @@
 package dev.eventreceipts.upgrade;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.revision.ContractDirectory;
@@ -26,6 +27,8 @@ final class Shop implements AutoCloseable {
 
     final ContractDirectory contracts = new ContractDirectory();
     final GitHubStandIn github = new GitHubStandIn(GitHubStandIn.REPOSITORY_HOOK);
+
+    Object listeners = new Listeners(effects);
 
     /** The target answers 400 to the events whose id begins with this text. */
     volatile String refusedIds = "paid-refused";
@@ -77,7 +80,7 @@ final class Shop implements AutoCloseable {
         settings.addAll(List.of(furtherSettings));
         return RunningReceiver.start(
                 database,
-                beans -> beans.registerBean(Listeners.class, () -> new Listeners(effects)),
+                beans -> beans.getBeanFactory().registerSingleton("listeners", listeners),
                 settings.toArray(String[]::new));
     }
 
@@ -141,6 +144,31 @@ final class Shop implements AutoCloseable {
         @WebhookListener(id = "issues", from = "github", type = "com.github.issues.*")
         void track(Issue issue, Receipt receipt) {
             effects.add("issues %s: %s".formatted(receipt.eventId(), issue.action()));
+        }
+    }
+
+    record OptionalGoods(String article, @Nullable Long quantity) {}
+
+    record AliasedRedemption(
+            Status status,
+            @JsonAlias("coupon_code") @Nullable String couponCode) {}
+
+    /** The listeners after the changelog's steps for the events that they no longer accept. */
+    record FixedListeners(List<String> effects) {
+
+        @WebhookListener(id = "stock", from = "shop", type = "goods.arrived", versions = "*")
+        void count(OptionalGoods goods, Receipt receipt) {
+            effects.add("stock %s: %s %s".formatted(receipt.eventId(), goods.quantity, goods.article));
+        }
+
+        @WebhookListener(id = "coupons", from = "shop", type = "coupon.redeemed", when = "/status=paid")
+        void redeem(AliasedRedemption redemption, Receipt receipt) {
+            effects.add("coupons %s: %s".formatted(receipt.eventId(), redemption.couponCode()));
+        }
+
+        @WebhookListener(id = "notes", from = "shop", type = "note.added", versions = "*")
+        void note(String note, Receipt receipt) {
+            effects.add("notes " + receipt.eventId());
         }
     }
 }

@@ -23,6 +23,8 @@ record StoredEvent(String path, Map<String, String> headers, String body) {
     static final StoredEvent ERASED =
             of("order.paid", "paid-erased", "{'orderId':'o-5','status':'paid','mail':'zoe@example.com'}");
 
+    static final StoredEvent GOODS = of("goods.arrived", "goods", "{'article':'tea','quantity':3}");
+
     /** These were delivered, superseded, filtered or failed, or have no target. */
     static final List<StoredEvent> PROCESSED = List.of(
             of("order.paid", "paid", "{'orderId':'o-1','status':'paid','note':'Zoë'}"),
@@ -31,7 +33,7 @@ record StoredEvent(String path, Map<String, String> headers, String body) {
             of("order.paid", "paid-refused", "{'orderId':'o-3','status':'paid'}"),
             of("order.paid", "paid-refused-and-dismissed", "{'orderId':'o-4','status':'paid'}"),
             of("order.viewed", "viewed-in-test", "{'page':1}").with("ce-env", "test"),
-            of("goods.arrived", "goods", "{'article':'tea','quantity':3}"),
+            GOODS,
             of("coupon.redeemed", "coupon-settled", "{'status':'settled'}"),
             ofGitHub("issues", "issue-1", "{'action':'opened'}"),
             new StoredEvent(
@@ -85,11 +87,6 @@ record StoredEvent(String path, Map<String, String> headers, String body) {
         Map<String, String> all = new HashMap<>(headers);
         all.put(header, value);
         return new StoredEvent(path, all, body);
-    }
-
-    /** Whether each consumer of this event reads only some of its members. */
-    boolean isReadInPart() {
-        return List.of("goods.arrived", "coupon.redeemed").contains(headers.getOrDefault("ce-type", ""));
     }
 
     /** The same event with a member that no consumer reads. */

@@ -171,12 +171,8 @@ class UpgradeIntegrationTests {
         @Order(2)
         void eachRetryIsADuplicate() {
             assertThat(Stream.concat(StoredEvent.PROCESSED.stream(), StoredEvent.WAITING.stream()))
-                    .allSatisfy(event -> {
-                        assertIsDuplicate(event);
-                        if (event.isReadInPart()) {
-                            assertIsDuplicate(event.withUnreadMember());
-                        }
-                    });
+                    .allSatisfy(this::assertIsDuplicate);
+            assertIsDuplicate(StoredEvent.GOODS.withUnreadMember());
             assertIsDuplicate(StoredEvent.ERASED);
 
             assertThat(read("/events.jsonl").text()).doesNotContain("zoe@example.com");
@@ -185,25 +181,43 @@ class UpgradeIntegrationTests {
 
         @Test
         @Order(3)
-        void eachWaitingEventHasOneEffect() {
+        void eachWaitingEventHasOneEffectOrIsUnfit() {
             Shop.PAUSED_CONSUMERS.forEach(consumer -> decide("/consumers/" + consumer + "/resume"));
             shop.refusedIds = "none";
             decide("/messages/retry?outcome=failed&consumer=billing");
 
             await().atMost(PROMPTLY)
                     .untilAsserted(
-                            () -> assertThat(list("/receipts", "/outcome")).doesNotContain("pending", "failed"));
+                            () -> assertThat(list("/receipts", "/outcome")).doesNotContain("pending"));
             assertThat(shop.effects)
                     .containsExactlyInAnyOrder(
                             "billing paid-refused",
                             "billing paid-dataschema",
                             "billing paid-other-spelling",
-                            "stock goods-dataschema: 2 mint",
-                            "stock goods-without-quantity: 0 sage",
-                            "stock goods-other-version: 4 rice",
-                            "coupons coupon-other-spelling: null",
-                            "notes note-as-text",
                             "issues issue-2: closed");
+            assertThat(list("/messages?outcome=failed", "/history/0/code"))
+                    .hasSize(5)
+                    .containsOnly("unfit");
+        }
+
+        @Test
+        @Order(5)
+        void unfitEventsRunAfterTheFix() {
+            receiver.close();
+            shop.effects.clear();
+            shop.listeners = new Shop.FixedListeners(shop.effects);
+            receiver = shop.start(ledger.url);
+            operator = Shop.operatorOf(receiver);
+
+            await().until(() -> shop.effects.size() == 6);
+            assertThat(shop.effects)
+                    .containsExactlyInAnyOrder(
+                            "stock goods-dataschema: 2 mint",
+                            "stock goods-without-quantity: null sage",
+                            "stock goods-other-version: 4 rice",
+                            "stock goods-version-9: 1 salt", // from its rejection
+                            "coupons coupon-other-spelling: B",
+                            "notes note-as-text");
         }
 
         @Test

@@ -62,7 +62,7 @@ public final class CloudEventReader {
     }
 
     /**
-     * Prepares a recorded event for a consumer to which it is new, by looking for a {@link StrayVersion}.
+     * Prepares a recorded event for a consumer's verdict, by looking for a {@link StrayVersion}.
      *
      * @param producer null where no producers are configured
      */

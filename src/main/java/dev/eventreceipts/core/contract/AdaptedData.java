@@ -51,12 +51,7 @@ public final class AdaptedData {
         }
         if (contract != null
                 && (adaptations != null || !contract.partFor(event).reads().isEmpty())
-                && new ContractEvaluator(
-                                        contract,
-                                        event,
-                                        field -> JsonValues.parse(projection).has(field))
-                                .evaluateWithoutConditions()
-                        instanceof Verdict.Accepted now) {
+                && contract.verdictWithoutConditions(event) instanceof Verdict.Accepted now) {
             return write(event, now.projection(), now.adaptations());
         }
         return write(event, projection, adaptations);

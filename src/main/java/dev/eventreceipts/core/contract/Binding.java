@@ -4,7 +4,6 @@ import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
@@ -18,38 +17,29 @@ public interface Binding {
     /**
      * @param fields the value of each field of the contract, by the field's name
      * @param data the event's whole data
-     * @param wasRecorded whether the event's receipt already has the field of this name. The rules that apply only to
-     *     new events are then skipped for all values in that field; see {@link ConsumerContract#verdictOnRecorded}
      */
-    Result bind(Map<String, Found> fields, JsonNode data, Predicate<String> wasRecorded);
+    Result bind(Map<String, Found> fields, JsonNode data);
 
     /**
      * Like {@link #bind}, for an event that the contract has rejected, so that one deployment can fix all of it. No
      * code of the application runs.
      */
-    default List<Violation> findFurtherViolations(
-            Map<String, Found> fields, JsonNode data, Predicate<String> wasRecorded) {
+    default List<Violation> findFurtherViolations(Map<String, Found> fields, JsonNode data) {
         return List.of();
     }
 
-    /** A field of this binding without the demands that apply only to new events. */
-    default Field relax(Field field) {
-        return field;
-    }
-
-    /** Checks what the listener needs of a new event apart from its fields; null if the event has it. */
-    default @Nullable Violation checkNewEvent(ValidEvent event) {
+    /** Checks what the listener needs of an event apart from its fields; null if the event has it. */
+    default @Nullable Violation checkEvent(ValidEvent event) {
         return null;
     }
 
     /**
-     * Checks a compared value whose allowed values no field lists, such as a nested enum.
+     * Checks what no field says about a condition's value, such as the constants of a nested enum, or a nested alias.
      *
      * @param all the conditions of the contract's part
      * @return null if the condition can decide about the value
      */
-    default @Nullable Violation checkComparedValue(
-            Condition condition, List<Condition> all, JsonNode data, Predicate<String> wasRecorded) {
+    default @Nullable Violation checkComparedValue(Condition condition, List<Condition> all, JsonNode data) {
         return null;
     }
 

@@ -105,7 +105,7 @@ public record Condition(String place, boolean isOptional, boolean isNegated, Str
         return (place + "/").startsWith(pointer + "/");
     }
 
-    boolean readsData() {
+    public boolean readsData() {
         return place.startsWith("/");
     }
 

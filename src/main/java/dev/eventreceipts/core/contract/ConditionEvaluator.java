@@ -42,12 +42,10 @@ final class ConditionEvaluator {
     private final long version;
     private final ValidEvent event;
     private final JsonNode data;
-    private final boolean isNew;
     private final Function<Field, @Nullable JsonNode> fieldReader;
 
     /**
      * @param version the integer of the event's schema version
-     * @param isNew whether the event has no receipt yet
      * @param fieldReader returns the value that the consumer sees, or null if the field violates the contract
      */
     ConditionEvaluator(
@@ -57,7 +55,6 @@ final class ConditionEvaluator {
             long version,
             ValidEvent event,
             JsonNode data,
-            boolean isNew,
             Function<Field, @Nullable JsonNode> fieldReader) {
         this.consumer = consumer;
         this.part = part;
@@ -65,7 +62,6 @@ final class ConditionEvaluator {
         this.version = version;
         this.event = event;
         this.data = data;
-        this.isNew = isNew;
         this.fieldReader = fieldReader;
     }
 
@@ -92,7 +88,7 @@ final class ConditionEvaluator {
                 return rejectList(condition, Reason.MISSING_DATA_FIELD, name, list);
             }
         }
-        Violation misspelt = isNew ? checkSpelling(condition, read, pointer) : null;
+        Violation misspelt = checkSpelling(condition, read, pointer);
         if (misspelt != null) {
             return new Result(false, misspelt);
         }

@@ -92,20 +92,9 @@ public record ConsumerContract(
         return new ContractEvaluator(this, event).evaluate();
     }
 
-    /**
-     * The verdict on an event that already has a receipt. The rules against guessed values apply only to new events, so
-     * that a waiting event is still delivered, and a retry is still a duplicate. A field that the consumer has begun to
-     * read since then is new, and must meet all rules.
-     *
-     * @param projection as it is stored in the receipt
-     */
-    public Verdict verdictOnRecorded(ValidEvent event, String projection) {
-        return ContractEvaluator.ofRecorded(this, event, projection).evaluate();
-    }
-
-    /** Like {@link #verdictOnRecorded}, for a delivery that may be the retry of a recorded event. */
-    public Verdict verdictOnRetry(ValidEvent event) {
-        return new ContractEvaluator(this, event, _ -> true).evaluate();
+    /** The verdict on an event that is already on its way to a target, and that no {@code when} can filter any more. */
+    public Verdict verdictWithoutConditions(ValidEvent event) {
+        return new ContractEvaluator(this, event).evaluateWithoutConditions();
     }
 
     /**
@@ -118,7 +107,7 @@ public record ConsumerContract(
 
     /** Whether a violation in this contract's verdict on an event comes from one of its {@code when} conditions. */
     public boolean isCausedByCondition(Violation violation, ValidEvent event) {
-        return !(new ContractEvaluator(this, event).evaluateWithoutConditions() instanceof Verdict.Rejected without
+        return !(verdictWithoutConditions(event) instanceof Verdict.Rejected without
                 && without.violations().contains(violation));
     }
 
@@ -135,12 +124,14 @@ public record ConsumerContract(
         return order != null && order.mode() == EventOrder.STRICT && deliverTo != null;
     }
 
-    /** The id of the ordering key of an event that this consumer rejects; empty if the key cannot be read. */
+    /** The ordering key of an event that this consumer may reject or filter; empty if the key cannot be read. */
+    public Optional<Ordering.Key> findKeyOfRejected(ValidEvent event) {
+        return Optional.ofNullable(order).flatMap(new ContractEvaluator(this, event)::findKeyInRejected);
+    }
+
+    /** The id of {@link #findKeyOfRejected}. */
     public Optional<UUID> findKeyIdOfRejected(ValidEvent event) {
-        return Optional.ofNullable(order)
-                .flatMap(ordering -> new ContractEvaluator(this, event)
-                        .findKeyInRejected(ordering)
-                        .map(value -> ordering.idOf(id, event, value)));
+        return findKeyOfRejected(event).map(key -> key.order().idOf(id, event, key.value()));
     }
 
     /** Whether this consumer has the order {@code once}, and therefore skips the copies of a delivered event. */

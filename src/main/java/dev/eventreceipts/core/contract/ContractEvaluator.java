@@ -4,17 +4,13 @@ import dev.eventreceipts.core.cloudevent.AvroData;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
-import dev.eventreceipts.core.schema.JsonValues;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.util.function.SingletonSupplier;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -38,35 +34,18 @@ final class ContractEvaluator {
     private final VersionMatch match;
     private final ContractPart part;
 
-    /** The names of the fields that the event's receipt has; null if the event is new. */
-    private final @Nullable Predicate<String> recordedFields;
-
     ContractEvaluator(ConsumerContract contract, ValidEvent event) {
-        this(contract, event, null);
-    }
-
-    ContractEvaluator(ConsumerContract contract, ValidEvent event, @Nullable Predicate<String> recordedFields) {
-        this.recordedFields = recordedFields;
         this.contract = contract;
         this.event = event;
         this.versions = contract.acceptedVersions(event.type());
         this.match = VersionMatch.find(event, versions);
-        ContractPart declared = contract.partFor(event.type(), match.accepted());
-        this.part = recordedFields == null ? declared : declared.relax(recordedFields);
-    }
-
-    /** The projection is parsed only if a rule for new events is violated, which is rare. */
-    static ContractEvaluator ofRecorded(ConsumerContract contract, ValidEvent event, String projection) {
-        Supplier<JsonNode> values = SingletonSupplier.of(() -> JsonValues.parse(projection));
-        return new ContractEvaluator(
-                contract, event, field -> field.isEmpty() || values.get().has(field));
+        this.part = contract.partFor(event.type(), match.accepted());
     }
 
     Verdict evaluate() {
         return evaluate(part.when());
     }
 
-    /** Evaluates an event that is already recorded, and that a new {@code when} condition therefore cannot filter. */
     Verdict evaluateWithoutConditions() {
         return evaluate(List.of());
     }
@@ -79,8 +58,8 @@ final class ContractEvaluator {
         if (incompatibility != null && incompatibility.reason() == Reason.SCHEMA_VERSION_NOT_ACCEPTED) {
             return reject(incompatibility);
         }
-        boolean isNew = recordedFields == null;
-        Violation ofVersion = new VersionCheck(contract.id(), event, versions, match, isNew).violation();
+
+        Violation ofVersion = new VersionCheck(contract.id(), event, versions, match).violation();
         if (ofVersion != null) {
             return reject(ofVersion);
         }
@@ -100,13 +79,11 @@ final class ContractEvaluator {
                 numberOf(accepted),
                 event,
                 data,
-                isNew,
                 field -> newProjection(accepted, data).readValue(field, event));
         List<Violation> ofConditions = new ArrayList<>();
         for (Condition condition : conditions) {
-            Violation unknown = part.binding() == null
-                    ? null
-                    : part.binding().checkComparedValue(condition, conditions, data, this::wasRecorded);
+            Violation unknown =
+                    part.binding() == null ? null : part.binding().checkComparedValue(condition, conditions, data);
             ConditionEvaluator.Result result =
                     unknown == null ? evaluator.test(condition) : new ConditionEvaluator.Result(false, unknown);
             if (result.filters()) {
@@ -169,12 +146,12 @@ final class ContractEvaluator {
      * Reads the ordering key of an event that may be rejected. In a known version, adapters and defaults apply. In an
      * unknown one, each field is read as it stands, where the contract expects it.
      */
-    Optional<String> findKeyInRejected(Ordering order) {
+    Optional<Ordering.Key> findKeyInRejected(Ordering order) {
         AcceptedVersion accepted = match.accepted();
         JsonNode data = accepted == null ? event.json() : accepted.read(event);
         Map<String, JsonNode> values = new HashMap<>();
         for (Field field : part.reads()) {
-            if (order.key().contains(field.name())) {
+            if (order.key().contains(field.name()) || field.name().equals(order.by())) {
                 JsonNode value = data == null
                         ? null
                         : accepted == null
@@ -192,11 +169,7 @@ final class ContractEvaluator {
     }
 
     private ProjectionBuilder newProjection(AcceptedVersion accepted, JsonNode data) {
-        return new ProjectionBuilder(contract, part, accepted, numberOf(accepted), data, this::wasRecorded);
-    }
-
-    private boolean wasRecorded(String field) {
-        return recordedFields != null && recordedFields.test(field);
+        return new ProjectionBuilder(contract, part, accepted, numberOf(accepted), data);
     }
 
     /** The integer that the receipt stores. If a pattern has matched a number, it is that number. */

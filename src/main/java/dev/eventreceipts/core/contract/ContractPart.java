@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonPointer;
@@ -97,10 +96,7 @@ public record ContractPart(
      */
     public boolean subscribesTo(String type) {
         for (String subscribed : types) {
-            boolean matches = subscribed.endsWith("*")
-                    ? type.regionMatches(0, subscribed, 0, subscribed.length() - 1)
-                    : subscribed.equals(type);
-            if (matches && OwnEvents.isOwnType(subscribed) == OwnEvents.isOwnType(type)) {
+            if (matches(subscribed, type) && OwnEvents.isOwnType(subscribed) == OwnEvents.isOwnType(type)) {
                 return true;
             }
         }
@@ -236,18 +232,10 @@ public record ContractPart(
         return readsBody || reads.isEmpty();
     }
 
-    /** A copy whose named fields lack the demands that apply only to new events. */
-    ContractPart relax(Predicate<String> fieldNames) {
-        if (binding == null) {
-            return this;
-        }
-        List<Field> relaxed = reads.stream()
-                .map(field -> {
-                    Field lenient = binding.relax(field);
-                    return !lenient.equals(field) && fieldNames.test(field.name()) ? lenient : field;
-                })
-                .toList();
-        return new ContractPart(types, when, accepts, relaxed, binding, readsBody);
+    static boolean matches(String subscribed, String type) {
+        return subscribed.endsWith("*")
+                ? type.regionMatches(0, subscribed, 0, subscribed.length() - 1)
+                : subscribed.equals(type);
     }
 
     ContractPart withReadsBody() {

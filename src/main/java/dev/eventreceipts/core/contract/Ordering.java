@@ -241,9 +241,9 @@ public record Ordering(
     /**
      * Reads the key of a rejected event; empty if a part is missing or unusable.
      *
-     * @param fields the value of each field of the key, or a missing node
+     * @param fields the value of each field of the key and of {@code by}, or a missing node
      */
-    Optional<String> findIn(ValidEvent event, Map<String, JsonNode> fields) {
+    Optional<Key> findIn(ValidEvent event, Map<String, JsonNode> fields) {
         List<String> parts = new ArrayList<>();
         for (String name : key) {
             JsonNode field = fields.get(name);
@@ -253,7 +253,12 @@ public record Ordering(
             }
             parts.add(part);
         }
-        return Optional.of(join(parts));
+        if (by == null) {
+            return Optional.of(new Key(this, join(parts), null));
+        }
+        return Optional.ofNullable(fields.get(by))
+                .filter(count -> count.isNumber() && count.canConvertToLong())
+                .map(count -> new Key(this, join(parts), count.longValue()));
     }
 
     /**

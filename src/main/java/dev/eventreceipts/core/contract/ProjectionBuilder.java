@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
@@ -31,24 +30,14 @@ final class ProjectionBuilder {
     private final AcceptedVersion accepted;
     private final long version;
     private final JsonNode data;
-    private final Predicate<String> wasRecorded;
     private final Map<String, Found> fields = new LinkedHashMap<>();
     private final List<Violation> violations = new ArrayList<>(0);
     private final ArrayNode adapters = JsonNodeFactory.instance.arrayNode();
     private final ArrayNode defaults = JsonNodeFactory.instance.arrayNode();
 
-    /**
-     * @param version the integer of the event's schema version
-     * @param wasRecorded whether the event's receipt already has the field of this name
-     */
+    /** @param version the integer of the event's schema version */
     ProjectionBuilder(
-            ConsumerContract contract,
-            ContractPart part,
-            AcceptedVersion accepted,
-            long version,
-            JsonNode data,
-            Predicate<String> wasRecorded) {
-        this.wasRecorded = wasRecorded;
+            ConsumerContract contract, ContractPart part, AcceptedVersion accepted, long version, JsonNode data) {
         this.contract = contract;
         this.part = part;
         this.accepted = accepted;
@@ -64,8 +53,8 @@ final class ProjectionBuilder {
         }
 
         ofConditions.forEach(this::report);
-        if (part.binding() != null && !wasRecorded.test("")) {
-            Optional.ofNullable(part.binding().checkNewEvent(event)).ifPresent(this::report);
+        if (part.binding() != null) {
+            Optional.ofNullable(part.binding().checkEvent(event)).ifPresent(this::report);
         }
         part.reads().forEach(field -> read(field, event));
         if (accepted.schema() != null) {
@@ -74,12 +63,12 @@ final class ProjectionBuilder {
         Ordering.Key key = readKey(event);
         if (!violations.isEmpty()) {
             if (part.binding() != null) {
-                part.binding().findFurtherViolations(fields, data, wasRecorded).forEach(this::report);
+                part.binding().findFurtherViolations(fields, data).forEach(this::report);
             }
             return new Verdict.Rejected(consumer, violations);
         }
         Binding.Result result =
-                part.binding() == null ? project() : part.binding().bind(fields, data, wasRecorded);
+                part.binding() == null ? project() : part.binding().bind(fields, data);
         if (!result.violations().isEmpty()) {
             return new Verdict.Rejected(consumer, result.violations());
         }
@@ -105,7 +94,7 @@ final class ProjectionBuilder {
         if (order == null || !violations.isEmpty()) {
             return null;
         }
-        if (event.hasUnreadableTime() && order.skipsByTime() && !wasRecorded.test("")) {
+        if (event.hasUnreadableTime() && order.skipsByTime()) {
             violations.add(Ordering.unreadableTime(contract.id()));
         }
         return order.read(contract.id(), event, fields, violations);
@@ -130,10 +119,7 @@ final class ProjectionBuilder {
         JsonPointer pointer = accepted.placeOf(field, data);
         JsonNode given = data.at(pointer);
         String need = DataForm.unmetNeed(event, data, pointer);
-        if (need == null
-                && JsonValues.isAbsentOrNull(given)
-                && field.defaultFor(version) != null
-                && !wasRecorded.test(field.name())) {
+        if (need == null && JsonValues.isAbsentOrNull(given) && field.defaultFor(version) != null) {
             JsonPointer other = part.otherSpellingOf(accepted.placesOf(field), accepted, data);
             need = other == null ? null : Spelling.describe(other, accepted.placesOf(field));
         }

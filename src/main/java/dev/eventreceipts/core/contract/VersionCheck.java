@@ -13,10 +13,8 @@ import tools.jackson.databind.JsonNode;
  * Checks that a consumer knows an event's schema version.
  *
  * @param versions all versions that the consumer accepts for the event's type
- * @param isNew whether the event has no receipt yet, so that every sign of another version counts
  */
-record VersionCheck(
-        String consumer, ValidEvent event, List<AcceptedVersion> versions, VersionMatch match, boolean isNew) {
+record VersionCheck(String consumer, ValidEvent event, List<AcceptedVersion> versions, VersionMatch match) {
 
     private static final int MAX_QUOTED_URI = 300;
 
@@ -24,7 +22,7 @@ record VersionCheck(
     @Nullable
     Violation violation() {
         AcceptedVersion accepted = match.accepted();
-        StrayVersion stray = isNew ? match.strayVersionOf(event) : null;
+        StrayVersion stray = match.strayVersionOf(event);
         if (stray != null) {
             return explain(stray);
         }
@@ -45,7 +43,7 @@ record VersionCheck(
                             + " that of this event. If the event is version 1, declare its URI as the dataschema of"
                             + " version 1. " + AcceptedVersion.ADVICE_ON_NEW_DATASCHEMA);
         }
-        return isNew && !TypeVersion.isIn(event.type()) ? explainUndeclaredDataschema() : null;
+        return TypeVersion.isIn(event.type()) ? null : explainUndeclaredDataschema();
     }
 
     private Violation explainUndeclaredDataschema() {

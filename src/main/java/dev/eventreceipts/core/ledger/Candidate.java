@@ -140,7 +140,7 @@ public sealed interface Candidate {
                     provider,
                     contentId,
                     receiptIds(event, verdicts),
-                    DuplicateRule.computeFingerprints(event, contentId, verdicts, contracts, provider),
+                    DuplicateRule.computeFingerprints(event, contentId, verdicts, provider),
                     arrivedAt);
         }
 

@@ -4,7 +4,6 @@ import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.Condition;
-import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import java.util.HashMap;
@@ -50,11 +49,8 @@ final class DuplicateRule {
 
     /** @param provider null unless the event is a provider's webhook */
     static Fingerprints computeFingerprints(
-            ValidEvent event,
-            UUID contentId,
-            List<Verdict> verdicts,
-            Contracts contracts,
-            @Nullable ProviderDefinition provider) {
+            ValidEvent event, UUID contentId, List<Verdict> verdicts, @Nullable ProviderDefinition provider) {
+
         if (provider != null) {
             long stable = provider.changesInRetries().isEmpty()
                     ? Ids.contentHash(contentId)
@@ -63,24 +59,11 @@ final class DuplicateRule {
         }
         Map<String, Long> byConsumer = new HashMap<>();
         for (Verdict verdict : verdicts) {
-            if (asRetry(verdict, event, contracts) instanceof Verdict.Accepted accepted
-                    && accepted.readValues() != null) {
+            if (verdict instanceof Verdict.Accepted accepted && accepted.readValues() != null) {
                 byConsumer.put(accepted.consumer(), computeFingerprint(event, contentId, accepted));
             }
         }
         return new Fingerprints(null, byConsumer);
-    }
-
-    /** A consumer may have recorded the event before a rule against guessed values began to reject it. */
-    private static Verdict asRetry(Verdict verdict, ValidEvent event, Contracts contracts) {
-        boolean mayHavePassed = verdict instanceof Verdict.Rejected rejected
-                && rejected.violations().stream().noneMatch(each -> each.reason() == Reason.DATA_VIOLATES_SCHEMA);
-        return mayHavePassed
-                ? contracts
-                        .find(verdict.consumer())
-                        .map(contract -> contract.verdictOnRetry(event))
-                        .orElse(verdict)
-                : verdict;
     }
 
     private static long computeFingerprint(ValidEvent event, UUID contentId, Verdict.Accepted verdict) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import com.fasterxml.jackson.annotation.JsonRawValue;
 import dev.eventreceipts.core.cloudevent.EventSummary;
+import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.support.web.Links;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
@@ -79,6 +80,27 @@ public record ReceiptView(
     @JsonProperty
     public String href() {
         return Links.to("/receipts/" + id);
+    }
+
+    /** A copy with the values that a contract reads now, for a target. The stored receipt never changes. */
+    public ReceiptView withValuesOf(Verdict.Accepted verdict) {
+        return new ReceiptView(
+                id,
+                consumer,
+                inputSchemaVersion,
+                inputSchemaVersionName,
+                verdict.resultVersion(),
+                verdict.projection(),
+                verdict.adaptations(),
+                filteredBy,
+                producer,
+                event,
+                outcome,
+                receivedAt,
+                recordedAt,
+                duplicates,
+                lastDuplicateAt,
+                inputDiffered);
     }
 
     ReceiptView plusDuplicates(long more, boolean differed, Instant now) {

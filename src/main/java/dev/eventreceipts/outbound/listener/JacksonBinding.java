@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.util.ClassUtils;
@@ -161,18 +160,11 @@ final class JacksonBinding implements Binding {
     }
 
     private static boolean isComparison(Condition condition) {
-        return condition.place().startsWith("/") && !condition.pattern().equals("*");
+        return condition.readsData() && !condition.pattern().equals("*");
     }
 
     private EnumSpellings spellingsOf(JavaType enumType) {
         return enums.computeIfAbsent(enumType, key -> new EnumSpellings(mapper, key));
-    }
-
-    @Override
-    public Field relax(Field field) {
-        return shape.findProperty(property -> property.name().equals(field.name()))
-                .map(property -> toField(property, property.isRequired(), List.of()))
-                .orElse(field);
     }
 
     @Override
@@ -196,12 +188,27 @@ final class JacksonBinding implements Binding {
     }
 
     @Override
-    public @Nullable Violation checkComparedValue(
-            Condition condition, List<Condition> all, JsonNode data, Predicate<String> wasRecorded) {
-        if (!isComparison(condition)) {
+    public @Nullable Violation checkComparedValue(Condition condition, List<Condition> all, JsonNode data) {
+        if (!condition.readsData()) {
             return null;
         }
         JsonPointer place = places.findComparedPlace(condition, data);
+        JsonPointer alias = places.followAliases(data, place);
+        if (!alias.equals(place)) {
+            String detail =
+                    "%s has the condition %s, but the value is at %s, and a condition does not see a nested @JsonAlias."
+                            + " Give the listener's record a top-level @Nullable component with @At({\"%4$s\", \"%3$s\"}), or add the second place to such a component.";
+            return new Violation(
+                            Reason.MISSING_DATA_FIELD,
+                            condition.place().substring(1),
+                            detail.formatted(consumer, condition, alias, condition.place()))
+                    .at(place.toString());
+        }
+        return isComparison(condition) ? checkComparedEnum(condition, all, data, place) : null;
+    }
+
+    private @Nullable Violation checkComparedEnum(
+            Condition condition, List<Condition> all, JsonNode data, JsonPointer place) {
         TypeIndex.Typed value = places.valueAt(data, place);
         if (value == null
                 || !value.type().isEnumType()
@@ -214,13 +221,9 @@ final class JacksonBinding implements Binding {
                         && places.findComparedPlace(each, data).equals(place))
                 .toList();
         Optional<Property> top = places.findComparedProperty(condition);
-        String field = shape.properties() == null
-                ? WHOLE_OBJECT
-                : top.map(Property::name).orElse("");
         boolean isTopLevel =
                 top.filter(each -> places.placesOf(each).contains(place)).isPresent();
         if (spellingsOf(value.type()).allows(value.json(), comparisons)
-                || wasRecorded.test(field)
                 || (isTopLevel
                         && shape.properties() != null
                         && !listValues(top.get(), all).isEmpty())) {
@@ -244,13 +247,13 @@ final class JacksonBinding implements Binding {
     }
 
     @Override
-    public Result bind(Map<String, Found> fields, JsonNode data, Predicate<String> wasRecorded) {
+    public Result bind(Map<String, Found> fields, JsonNode data) {
         var location = new Location(consumer, data, fields, object);
         JsonNode json = data.at(object);
         try {
             Shape.Selection selection = select(json, location);
             if (location.violations().isEmpty()) {
-                checkAbsentValues(location, wasRecorded, false); // first, because a constructor may only fail on them
+                checkAbsentValues(location, false); // first, because a constructor may only fail on them
                 // Jackson reads a string instead of the tree, so that it chooses the same classes for untyped numbers
                 // as in a request body.
                 Object value = reader.readValue(selection.input().toString());
@@ -265,15 +268,14 @@ final class JacksonBinding implements Binding {
             // Report whatever the application's code throws as a violation, so that the event is still stored.
             report(e, new BoundValue(shape, json, location));
         }
-        checkAbsentValues(location, wasRecorded, true);
+        checkAbsentValues(location, true);
         return new Result(null, MissingNode.getInstance(), location.violations());
     }
 
     @Override
-    public List<Violation> findFurtherViolations(
-            Map<String, Found> fields, JsonNode data, Predicate<String> wasRecorded) {
+    public List<Violation> findFurtherViolations(Map<String, Found> fields, JsonNode data) {
         var location = new Location(consumer, data, fields, object);
-        checkAbsentValues(location, wasRecorded, true);
+        checkAbsentValues(location, true);
         return location.violations();
     }
 
@@ -281,13 +283,11 @@ final class JacksonBinding implements Binding {
      * Checks what the contract's fields cannot express: that a JavaBean's property is mentioned, and the values inside
      * them.
      */
-    private void checkAbsentValues(Location location, Predicate<String> wasRecorded, boolean isRejected) {
+    private void checkAbsentValues(Location location, boolean isRejected) {
         JsonNode json = location.data().at(object);
         var check = new AbsenceCheck(types, place -> places.isRead(location.data(), place), isRejected);
         if (shape.properties() == null) {
-            if (!wasRecorded.test(WHOLE_OBJECT)) {
-                check.check(type, json, location);
-            }
+            check.check(type, json, location);
             return;
         }
         for (Property property : shape.properties()) {
@@ -296,7 +296,7 @@ final class JacksonBinding implements Binding {
             boolean isMissed = value.isMissingNode() && property.isMissedIn(json);
             boolean hasContent =
                     value.isContainer() && property.shape().jsonType().includes(value);
-            if ((isMissed || hasContent) && !wasRecorded.test(property.name())) {
+            if (isMissed || hasContent) {
                 Location child = location.component(property.name(), found.place());
                 if (isMissed) {
                     child.reportMissingInBean();

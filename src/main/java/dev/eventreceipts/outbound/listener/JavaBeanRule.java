@@ -37,13 +37,15 @@ import tools.jackson.databind.introspect.AnnotatedParameter;
 /**
  * Decides which properties of a JavaBean or a builder are required, although Jackson would accept their absence. In the
  * application's own classes, these are all that have a field and no initial value, and are neither nullable nor
- * {@code Optional}. A class that marks some properties as required has thereby said that the others are optional.
+ * {@code Optional}. A class that marks some properties as required has thereby said that its other references are
+ * optional. A primitive stays required, because 0 and false are plausible values.
  */
 final class JavaBeanRule {
 
-    static final String ADVICE = "If the producer has renamed it, add @JsonAlias with the new name. If it is optional,"
-            + " annotate it with org.jspecify.annotations.Nullable; an initial value of 0, false or null does not count, nor does one that"
-            + " a constructor overwrites";
+    static final String ADVICE =
+            "If the producer has renamed it, add @JsonAlias with the new name. If the producer omits it,"
+                    + " annotate it with org.jspecify.annotations.Nullable, and replace a primitive type with its wrapper, such as Long;"
+                    + " an initial value of 0, false or null does not count, nor does one that a constructor overwrites";
 
     private static final List<String> PRESENCE_CONSTRAINTS = Stream.of("NotNull", "NotBlank", "NotEmpty")
             .map("jakarta.validation.constraints."::concat)
@@ -137,9 +139,12 @@ final class JavaBeanRule {
             return jackson.isRequired() || hasPresenceConstraint();
         }
 
-        /** Jackson ignores {@code required} on a setter, and a primitive always meets {@code @NotNull}. */
-        private boolean isMarkedWithoutEffect() {
-            return hasPresenceConstraint() ? jackson.getType().isPrimitive() : jackson.isRequired();
+        /**
+         * Whether the property is required even in a class that marks some, and nothing else would notice its absence.
+         * Jackson ignores {@code required} on a setter, and a primitive always meets {@code @NotNull}.
+         */
+        private boolean isRequiredDespiteMarks() {
+            return jackson.getType().isPrimitive() || (jackson.isRequired() && !hasPresenceConstraint());
         }
 
         private boolean isDeclaredOptional() {
@@ -193,7 +198,7 @@ final class JavaBeanRule {
         for (List<BeanProperty> setters : groupByField(owner, candidates, sample)) {
             BeanProperty first = setters.getFirst();
             if (isOwn(first.jackson().getMember().getDeclaringClass())
-                    && (!marksProperties || first.isMarkedWithoutEffect())
+                    && (!marksProperties || first.isRequiredDespiteMarks())
                     && setters.stream().noneMatch(each -> each.isDeclaredOptional() || each.hasInitialValue(sample))) {
                 List<String> synonyms = setters.stream()
                         .skip(1)

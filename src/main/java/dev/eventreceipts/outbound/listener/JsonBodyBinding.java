@@ -6,7 +6,6 @@ import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.contract.Binding;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -19,7 +18,7 @@ import tools.jackson.databind.node.JsonNodeFactory;
 record JsonBodyBinding(String consumer, @Nullable Binding recordBinding) implements Binding {
 
     @Override
-    public @Nullable Violation checkNewEvent(ValidEvent event) {
+    public @Nullable Violation checkEvent(ValidEvent event) {
         byte[] data = event.data();
         if (data == null || data.length == 0 || !event.json().isMissingNode()) {
             return null;
@@ -32,9 +31,9 @@ record JsonBodyBinding(String consumer, @Nullable Binding recordBinding) impleme
     }
 
     @Override
-    public Result bind(Map<String, Found> fields, JsonNode data, Predicate<String> wasRecorded) {
+    public Result bind(Map<String, Found> fields, JsonNode data) {
         return recordBinding != null
-                ? recordBinding.bind(fields, data, wasRecorded)
+                ? recordBinding.bind(fields, data)
                 : new Result(null, JsonNodeFactory.instance.objectNode(), List.of());
     }
 }

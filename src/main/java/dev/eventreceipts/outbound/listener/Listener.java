@@ -185,7 +185,7 @@ final class Listener implements Handler {
             throw new NonRetryableEventException(
                     name() + " has no method for the dataschema with which this event was recorded.");
         }
-        return switch (contract.verdictOnRecorded(event, input.storedProjection())) {
+        return switch (contract.verdict(event)) {
             case Verdict.Rejected rejected ->
                 throw new NonRetryableEventException(
                         rejected.violations().getFirst().detail());

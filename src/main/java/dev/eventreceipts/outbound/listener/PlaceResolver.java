@@ -2,6 +2,7 @@ package dev.eventreceipts.outbound.listener;
 
 import dev.eventreceipts.core.contract.Condition;
 import dev.eventreceipts.core.contract.Field;
+import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.outbound.listener.Shape.Property;
 import java.util.Comparator;
 import java.util.List;
@@ -83,5 +84,25 @@ record PlaceResolver(
                 || propertiesWithAt.stream()
                         .flatMap(property -> property.pointers().stream())
                         .anyMatch(pointer -> isAtOrBelow(pointer, place));
+    }
+
+    /** Follows a place through the aliases of the properties on its way. Returns it unchanged if it has a value. */
+    JsonPointer followAliases(JsonNode data, JsonPointer place) {
+        if (place.matches() || !JsonValues.isAbsentOrNull(data.at(place))) {
+            return place;
+        }
+        JsonPointer parent = followAliases(data, place.head());
+        TypeIndex.Typed owner = valueAt(data, parent);
+        Stream<JsonPointer> aliases = owner == null
+                ? Stream.empty()
+                : types.propertiesOf(owner.type()).stream()
+                        .filter(property ->
+                                types.reads(owner.type(), property, place.last().getMatchingProperty()))
+                        .flatMap(property -> property.pointers().stream());
+        return Stream.concat(Stream.of(place.last()), aliases)
+                .map(parent::append)
+                .filter(each -> !JsonValues.isAbsentOrNull(data.at(each)))
+                .findFirst()
+                .orElse(place);
     }
 }

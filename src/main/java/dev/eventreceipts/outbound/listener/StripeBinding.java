@@ -18,7 +18,6 @@ import dev.eventreceipts.core.producer.Provider;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.Assert;
@@ -158,32 +157,25 @@ final class StripeBinding implements Binding {
     }
 
     @Override
-    public Field relax(Field field) {
-        return recordBinding == null ? field : recordBinding.relax(field);
-    }
-
-    @Override
     public String adviseOn(Field field, JsonNode given) {
         return recordBinding == null ? "" : recordBinding.adviseOn(field, given);
     }
 
     @Override
-    public @Nullable Violation checkComparedValue(
-            Condition condition, List<Condition> all, JsonNode data, Predicate<String> wasRecorded) {
-        return recordBinding == null ? null : recordBinding.checkComparedValue(condition, all, data, wasRecorded);
+    public @Nullable Violation checkComparedValue(Condition condition, List<Condition> all, JsonNode data) {
+        return recordBinding == null ? null : recordBinding.checkComparedValue(condition, all, data);
     }
 
     @Override
-    public Result bind(Map<String, Found> fields, JsonNode data, Predicate<String> wasRecorded) {
+    public Result bind(Map<String, Found> fields, JsonNode data) {
         return recordBinding != null
-                ? recordBinding.bind(fields, data, wasRecorded)
+                ? recordBinding.bind(fields, data)
                 : new Result(null, JsonNodeFactory.instance.objectNode(), List.of());
     }
 
     @Override
-    public List<Violation> findFurtherViolations(
-            Map<String, Found> fields, JsonNode data, Predicate<String> wasRecorded) {
-        return recordBinding == null ? List.of() : recordBinding.findFurtherViolations(fields, data, wasRecorded);
+    public List<Violation> findFurtherViolations(Map<String, Found> fields, JsonNode data) {
+        return recordBinding == null ? List.of() : recordBinding.findFurtherViolations(fields, data);
     }
 
     /** The argument for one of the SDK's types, from an event that the contract has accepted. */

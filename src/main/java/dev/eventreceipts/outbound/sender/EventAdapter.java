@@ -4,6 +4,8 @@ import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.AdaptedData;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.ledger.ReceiptView;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.sender.TargetProperties.Body;
@@ -11,6 +13,7 @@ import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
 import dev.eventreceipts.support.host.HeapBudget;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Adapts a message's event to its consumer's contract, for the senders to URLs, topics and handlers. */
 final class EventAdapter {
@@ -32,16 +35,41 @@ final class EventAdapter {
      */
     static <T> T write(
             TargetSettings target, OutboxMessage message, Contracts contracts, Function<ValidEvent, T> writer) {
+        return takeTurn(message, () -> writer.apply(eventFor(target, message, contracts)));
+    }
+
+    private static <T> T takeTurn(OutboxMessage message, Supplier<T> reading) {
         byte[] data = message.receipt().event().data();
         if (data == null || data.length < LARGE_DATA) {
-            return writer.apply(eventFor(target, message, contracts));
+            return reading.get();
         }
         LARGE_TREES.acquireUninterruptibly();
         try {
-            return writer.apply(eventFor(target, message, contracts));
+            return reading.get();
         } finally {
             LARGE_TREES.release();
         }
+    }
+
+    /**
+     * Returns the receipt as the target gets it. If the active contract has another result version, the receipt has the
+     * values that this contract reads, unless it no longer accepts the event.
+     */
+    static ReceiptView receiptFor(OutboxMessage message, Contracts contracts) {
+        StoredReceipt receipt = message.receipt();
+        return contracts
+                .find(message.consumer())
+                .filter(active -> active.resultVersion() != receipt.resultVersion() && !receipt.lacksData())
+                .map(active -> takeTurn(message, () -> readAgain(receipt, active)))
+                .orElseGet(receipt::view);
+    }
+
+    private static ReceiptView readAgain(StoredReceipt receipt, ConsumerContract contract) {
+        ValidEvent event = receipt.event().toValidEvent();
+        return !contract.mistakesVersion(event, receipt.schemaVersion())
+                        && contract.verdictWithoutConditions(event) instanceof Verdict.Accepted now
+                ? receipt.view().withValuesOf(now)
+                : receipt.view();
     }
 
     /**

@@ -29,7 +29,7 @@ public interface Handler {
         void run() throws Exception;
     }
 
-    record Input(Receipt receipt, ValidEvent event, String storedProjection) {}
+    record Input(Receipt receipt, ValidEvent event) {}
 
     /**
      * The limits that a listener declares; see {@link dev.eventreceipts.WebhookListener}.
@@ -78,7 +78,7 @@ public interface Handler {
 
     /**
      * Whether this handler reads its values from the original event itself, as a listener does for its record.
-     * Otherwise, it gets the stored projection, and the event with the contract's adapters and defaults applied.
+     * Otherwise, it gets the projection, and the event with the contract's adapters and defaults applied.
      */
     boolean readsValuesItself();
 

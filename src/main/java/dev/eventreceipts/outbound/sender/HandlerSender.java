@@ -3,10 +3,11 @@ package dev.eventreceipts.outbound.sender;
 import dev.eventreceipts.EventInterceptor;
 import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.Receipt;
+import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
-import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.ledger.ImmutableReceipt;
+import dev.eventreceipts.core.ledger.ReceiptView;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.revision.ContractRegistry;
@@ -65,6 +66,7 @@ final class HandlerSender implements Sender {
     private final TargetSettings target;
     private final Handler handler;
     private final ContractRegistry contracts;
+    private final CloudEventReader reader;
     private final HandlerTransactionFactory transactions;
     private final HandlerMode mode;
     private final Supplier<HandlerExecution> executions;
@@ -77,6 +79,7 @@ final class HandlerSender implements Sender {
             TargetSettings target,
             Handler handler,
             ContractRegistry contracts,
+            CloudEventReader reader,
             HandlerTransactionFactory transactions,
             OutboxStore outboxStore,
             @Nullable EventInterceptor interceptor) {
@@ -91,6 +94,7 @@ final class HandlerSender implements Sender {
         this.target = target;
         this.handler = handler;
         this.contracts = contracts;
+        this.reader = reader;
         this.transactions = transactions;
         this.interceptor = interceptor;
         TransactionDefinition definition = transactions.define(handler, target.timeout());
@@ -156,10 +160,15 @@ final class HandlerSender implements Sender {
     }
 
     private Handler.Input toInput(OutboxMessage message, Contracts active) {
-        ValidEvent event = handler.readsValuesItself()
-                ? message.receipt().event().toValidEvent()
-                : EventAdapter.eventFor(target, message, active);
-        return new Handler.Input(toReceipt(message), event, message.receipt().projection());
+        StoredReceipt stored = message.receipt();
+        if (handler.readsValuesItself()) {
+            return new Handler.Input(
+                    toReceipt(message, stored.view()),
+                    reader.withStrayVersion(stored.event().toValidEvent(), stored.producer()));
+        }
+        return new Handler.Input(
+                toReceipt(message, EventAdapter.receiptFor(message, active)),
+                EventAdapter.eventFor(target, message, active));
     }
 
     private AttemptResult logPermanentFailure(AttemptResult result, MessageBatch batch, Throwable cause) {
@@ -318,7 +327,7 @@ final class HandlerSender implements Sender {
                         location);
     }
 
-    private Receipt toReceipt(OutboxMessage message) {
+    private Receipt toReceipt(OutboxMessage message, ReceiptView values) {
         // A listener gets the projection of its current record instead of the stored one.
         boolean needsProjection = interceptor != null || !handler.readsValuesItself();
         StoredReceipt stored = message.receipt();
@@ -333,8 +342,8 @@ final class HandlerSender implements Sender {
                 event.producer(),
                 stored.schemaVersion(),
                 event.versionName(),
-                stored.resultVersion(),
-                needsProjection ? JsonValues.parse(stored.projection()) : MissingNode.getInstance(),
+                values.resultVersion(),
+                needsProjection ? JsonValues.parse(values.projection()) : MissingNode.getInstance(),
                 stored.recordedAt(),
                 message.overtaken(),
                 message.attempts());

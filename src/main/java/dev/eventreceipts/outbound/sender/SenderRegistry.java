@@ -1,6 +1,7 @@
 package dev.eventreceipts.outbound.sender;
 
 import dev.eventreceipts.EventInterceptor;
+import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.producer.ProviderSecretResolver;
@@ -69,6 +70,7 @@ class SenderRegistry implements Sender.Source, AutoCloseable {
             TargetProperties properties,
             List<Handler.Source> sources,
             ContractRegistry contracts,
+            CloudEventReader reader,
             ProducerRegistry producers,
             ProviderSecretResolver secrets,
             Host host,
@@ -115,7 +117,7 @@ class SenderRegistry implements Sender.Source, AutoCloseable {
             for (TargetSettings target : handlers) {
                 Handler handler = Objects.requireNonNull(byName.get(target.handler()));
                 HandlerSender sender =
-                        new HandlerSender(target, handler, contracts, transactions, outboxStore, interceptor);
+                        new HandlerSender(target, handler, contracts, reader, transactions, outboxStore, interceptor);
                 byTarget.put(target, sender);
                 if (sender.usesPoolShare()) {
                     limitedByPool.add(target);

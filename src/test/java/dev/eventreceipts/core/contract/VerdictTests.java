@@ -144,13 +144,12 @@ class VerdictTests {
     }
 
     @Test
-    void undeclaredDataschemaIsRejectedUnlessTheEventIsRecorded() {
+    void undeclaredDataschemaIsRejected() {
         ConsumerContract archive = reading("{ field: f, type: string }");
 
         ValidEvent event = event(null, "urn:orders:1", "{\"f\":\"x\"}");
 
         assertThat(violations(archive, event)).extracting(Violation::code).containsExactly("dataschema-mismatch");
-        assertThat(archive.verdictOnRecorded(event, "{}")).isInstanceOf(Verdict.Accepted.class);
     }
 
     @Test

@@ -25,6 +25,7 @@ import dev.eventreceipts.core.producer.TestProducers;
 import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.support.host.Host;
+import jakarta.validation.constraints.NotBlank;
 import jakarta.validation.constraints.NotNull;
 import java.math.BigDecimal;
 import java.util.List;
@@ -52,7 +53,7 @@ import tools.jackson.databind.annotation.JsonPOJOBuilder;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 
-/** A new event is rejected if a listener would get, or a condition would test, a guessed value. */
+/** An event is rejected if a listener would get, or a condition would test, a guessed value. */
 @SuppressWarnings({"unused", "NullAway"}) // Jackson and the receiver use reflection.
 class GuessedValuesTests {
 
@@ -101,6 +102,15 @@ class GuessedValuesTests {
         public @NotNull String id;
         public @NotNull long amount;
         public String note;
+    }
+
+    static class PartlyMarked {
+        public @NotBlank String id;
+        public long amount;
+        public boolean paid;
+        public Long tip;
+        public Boolean gift;
+        public int quantity = 1;
     }
 
     static class OpenPayment extends Payment {
@@ -261,6 +271,16 @@ class GuessedValuesTests {
                 arguments(new Reads<Tagged>() {}, "{'amount':1}", "{'total':1}", "missing-data-amount"),
                 arguments(new Reads<Overwritten>() {}, "{'currency':'eur'}", "{}", "a constructor overwrites"),
                 arguments(new Reads<Marked>() {}, "{'id':'a','amount':0}", "{'id':'a'}", "missing-data-amount"),
+                arguments(
+                        new Reads<PartlyMarked>() {},
+                        "{'id':'a','amount':0,'paid':false}",
+                        "{'id':'a','total':7,'paid':true}",
+                        "replace a primitive type with its wrapper"),
+                arguments(
+                        new Reads<Box<PartlyMarked>>() {},
+                        "{'value':{'id':'a','amount':0,'paid':false}}",
+                        "{'value':{'id':'a','amount':7,'isPaid':true}}",
+                        "missing-data-value.paid"),
                 arguments(new Reads<OpenPayment>() {}, "{'amount':1}", "{'total':1}", "missing-data-amount"),
                 arguments(new Reads<List<Customer>>() {}, "[{'name':null}]", "[{}]", "missing-data-name"),
                 arguments(new Reads<Box<Payment>>() {}, "{'value':{'amount':1}}", "{'value':{}}", "value.amount"),
@@ -306,9 +326,6 @@ class GuessedValuesTests {
 
         assertThat(outcome(contract.verdict(event(valid)))).isEqualTo("accepted");
         assertThat(outcome(contract.verdict(event(invalid)))).contains(message);
-        var recorded = (Verdict.Accepted) contract.verdictOnRetry(event(invalid));
-        assertThat(outcome(contract.verdictOnRecorded(event(invalid), recorded.projection())))
-                .isEqualTo("accepted");
     }
 
     @Test
@@ -481,8 +498,38 @@ class GuessedValuesTests {
         }
         assertThat(outcomes(contract, data, rejected))
                 .allSatisfy(outcome -> assertThat(outcome).contains("@JsonEnumDefaultValue", "String"));
-        ValidEvent retry = event(data.formatted(rejected.split(" ", -1)[0]));
-        assertThat(outcome(contract.verdictOnRetry(retry))).doesNotContain("@JsonEnumDefaultValue");
+    }
+
+    record Label(@JsonAlias("title") @Nullable String name) {}
+
+    record Issue(@JsonAlias("tag") @Nullable Label label) {}
+
+    record AsAdvised(
+            Issue value,
+
+            @At({"/value/label/name", "/value/label/title"}) @Nullable
+            String labelName) {}
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/value/label/name?=bug", "/value/label/name?!=bug", "/value/label/name=*"})
+    void valueUnderANestedAliasIsNotTakenAsOmitted(String when) {
+        ConsumerContract contract = declare(new Reads<Box<Issue>>() {}, when);
+        String data = "{'value':%s}";
+
+        assertThat(outcomes(contract, data, "{'label':{'title':'bug'}} {'tag':{'name':'bug'}} {'tag':{'title':'bug'}}"))
+                .allSatisfy(outcome -> assertThat(outcome)
+                        .startsWith("missing-data-value/label/name")
+                        .contains("@At({\"/value/label/name\", \"/value/"));
+        assertThat(outcomes(contract, data, "{} {'label':{}} {'tag':{}} {'label':{'title':null}}"))
+                .containsOnly(when.contains("!=") ? "accepted" : "filtered");
+    }
+
+    @Test
+    void conditionSeesANestedAliasThroughTheAdvisedComponent() {
+        ConsumerContract contract = declare(new Reads<AsAdvised>() {}, "/value/label/name?=bug");
+
+        assertThat(outcomes(contract, "{'value':{'label':{'title':'%s'}}}", "bug idea"))
+                .containsExactly("accepted", "filtered");
     }
 
     @Test
@@ -500,7 +547,6 @@ class GuessedValuesTests {
         ValidEvent text =
                 empty.datacontenttype("text/plain").data("{}".getBytes(UTF_8)).build();
         assertThat(outcome(contract.verdict(text))).contains("Content-Type: application/json");
-        assertThat(outcome(contract.verdictOnRecorded(text, "{}"))).isEqualTo("accepted");
     }
 
     private void ignoreCase() {

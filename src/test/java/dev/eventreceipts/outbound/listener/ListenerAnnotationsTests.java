@@ -264,7 +264,7 @@ class ListenerAnnotationsTests {
 
         assertThat(stored.verdict(event)).isInstanceOf(Verdict.Accepted.class);
         assertThatExceptionOfType(NonRetryableEventException.class)
-                .isThrownBy(() -> listener.prepare(List.of(new Handler.Input(receipt, event, "{}"))))
+                .isThrownBy(() -> listener.prepare(List.of(new Handler.Input(receipt, event))))
                 .withMessageContaining("violates @Positive");
     }
 

@@ -229,7 +229,7 @@ class ListenerRegistryTests {
         find(books)
                 .handlers()
                 .get(0)
-                .prepare(List.of(new Handler.Input(receipt, event, "{}")))
+                .prepare(List.of(new Handler.Input(receipt, event)))
                 .run();
     }
 
@@ -286,8 +286,7 @@ class ListenerRegistryTests {
                         any.recordedAt(),
                         false,
                         1),
-                new EventBuilder().type(type).json(JsonValues.parse(data)).build(),
-                "{}");
+                new EventBuilder().type(type).json(JsonValues.parse(data)).build());
     }
 
     static class Twice {

@@ -353,7 +353,7 @@ class OrdinaryTypesTests {
         ConsumerContract contract = listener.declaration().contract();
         ConsumerContract stored = new ContractYaml("", listener.declaration().text()).read(schema -> "");
 
-        listener.prepare(List.of(new Handler.Input(TestReceipts.of("shop", Map.of()), event(data), "{}")))
+        listener.prepare(List.of(new Handler.Input(TestReceipts.of("shop", Map.of()), event(data))))
                 .run();
 
         assertThat((Object) bean.received)

@@ -224,7 +224,7 @@ class SeveralMethodsTests {
                 Instant.EPOCH,
                 false,
                 1);
-        var input = new Handler.Input(receipt, event("counted", "urn:counted:2", "{}"), "{}");
+        var input = new Handler.Input(receipt, event("counted", "urn:counted:2", "{}"));
 
         assertThatExceptionOfType(NonRetryableEventException.class)
                 .isThrownBy(() -> findOnly(new OnlyBody()).prepare(List.of(input)))
@@ -467,7 +467,7 @@ class SeveralMethodsTests {
     }
 
     private static void call(Listener listener, ValidEvent event) throws Exception {
-        listener.prepare(List.of(new Handler.Input(TestReceipts.of("stock", Map.of()), event, "{}")))
+        listener.prepare(List.of(new Handler.Input(TestReceipts.of("stock", Map.of()), event)))
                 .run();
     }
 

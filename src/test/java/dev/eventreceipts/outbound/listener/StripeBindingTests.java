@@ -154,7 +154,7 @@ class StripeBindingTests {
                 Instant.EPOCH,
                 false,
                 1);
-        find(bean).prepare(List.of(new Handler.Input(receipt, event, "{}"))).run();
+        find(bean).prepare(List.of(new Handler.Input(receipt, event))).run();
     }
 
     private static Listener find(Object bean) {
