@@ -2,10 +2,12 @@ package dev.eventreceipts.core.rejection;
 
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.Pipeline;
+import dev.eventreceipts.support.database.Rows;
 import dev.eventreceipts.support.database.SqlValues;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,11 +62,16 @@ public class PlaceTable {
     /** @param key null unless the rejection holds it */
     public record Place(
             UUID rejection,
-            String consumer,
-            String type,
+            @Nullable String consumer,
+            @Nullable String type,
             @Nullable UUID key,
             Instant arrivedAt,
-            int index) {}
+            int index) {
+
+        public Place withKey(@Nullable UUID other) {
+            return new Place(rejection, consumer, type, other, arrivedAt, index);
+        }
+    }
 
     /** Is called before open rejections are closed or deleted, or stop holding their keys, in the same transaction. */
     public interface Listener {
@@ -128,6 +135,41 @@ public class PlaceTable {
                 SqlValues.timestamp(last == null ? Instant.EPOCH : last.arrivedAt),
                 last == null ? 0 : last.index,
                 limit);
+    }
+
+    /**
+     * Pages through the open rejections that may hold a key of this consumer. Those that a retry has reopened may not,
+     * nor those whose place a message has taken.
+     *
+     * @param maxBytes the page ends when the inputs have this size
+     */
+    public List<UUID> findPossibleHolders(String consumer, UUID after, int limit, long maxBytes) {
+        return jdbc.query("""
+                select id from (select id, sum(size) over (order by id) - size as preceding_bytes
+                    from (select id, size from event_receipts_rejection
+                        where resolution = 'open' and unhandled = false and state = 'contract-update-required'
+                            and consumer = ? and id > ? and reopened is null and (place is not null or arrived_at is null)
+                        order by id limit ?) page) measured
+                where preceding_bytes < ? order by id""", SqlValues.ID, consumer, after, limit, maxBytes);
+    }
+
+    /** Stores new places and holds. The caller must have locked the rejections. */
+    public void move(List<Place> places) {
+        database.shared().update(toRows(places), "holds = %s, arrived_at = %s, place = %s");
+    }
+
+    public static Rows<Place> toRows(List<Place> places) {
+        return new Rows<>("event_receipts_rejection", places, "id", Place::rejection)
+                .column("holds", UUID.class, Place::key)
+                .column("arrived_at", OffsetDateTime.class, place -> SqlValues.timestamp(place.arrivedAt))
+                .column("place", Integer.class, Place::index);
+    }
+
+    /** Leaves rejections as if their consumer had never had the order {@code STRICT}. */
+    public void forget(List<Place> places) {
+        jdbc.update(
+                "update event_receipts_rejection set holds = null, place = null, arrived_at = null where id = any(?)",
+                SqlValues.ids(places.stream().map(Place::rejection).toList()));
     }
 
     /** Removes the places and the holds of rejections, because a message of their event has taken the first of them. */

@@ -65,6 +65,7 @@ public class RejectionStore {
             resolution = case when {staysClosed} then stored.resolution else 'open' end,
             closed_at = case when {staysClosed} then stored.closed_at end,
             holds = case when stored.resolution = 'open' then stored.holds end,
+            reopened = case when stored.resolution = 'open' then stored.reopened else true end,
             receipts = case when {staysClosed} then stored.receipts end""".replace("{staysClosed}", IS_RECORDED_AS_NEW);
 
     private static final String COUNT_DELIVERY = "update event_receipts_rejection stored set "

@@ -93,6 +93,13 @@ public class ContractRegistry {
         return coordinator.lastLoaded().periods;
     }
 
+    /**
+     * When the consumer's ordering keys have last changed; empty if they never have. This never queries the database.
+     */
+    public Optional<Instant> findLastKeyChange(String consumer) {
+        return Optional.ofNullable(coordinator.lastLoaded().lastKeyChanges.get(consumer));
+    }
+
     /** The periods in which a subscription of the consumer was interrupted, in no particular order. */
     public List<SubscriptionGap> findGaps(String consumer) {
         return findGaps().stream()

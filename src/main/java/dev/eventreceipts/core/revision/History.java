@@ -41,4 +41,12 @@ public record History(String consumer, List<Revision> revisions) {
                 .filter(revision -> revision.source().declaration().equals(hash))
                 .findFirst();
     }
+
+    /** Whether the contract of one revision was first declared before that of another. */
+    boolean isOlder(Revision one, Revision other) {
+        return findFirstWithHash(one.source().declaration())
+                .flatMap(first ->
+                        findFirstWithHash(other.source().declaration()).filter(each -> each.number() > first.number()))
+                .isPresent();
+    }
 }

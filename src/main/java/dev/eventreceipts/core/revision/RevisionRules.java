@@ -71,13 +71,11 @@ record RevisionRules(
     /** Makes the newest declaration of the running instances active, unless it is active already. */
     private Optional<Change> follow(History history, Revision newest) {
         Revision active = history.active().orElse(null);
-        String activeDeclaration = active == null ? "" : active.source().declaration();
-        if (active != null && activeDeclaration.equals(newest.source().declaration())) {
+        if (active != null
+                && active.source().declaration().equals(newest.source().declaration())) {
             return active.undeclaredSince() == null ? Optional.empty() : Optional.of(new CancelEnd());
         }
-        boolean isRollback = history.findFirstWithHash(activeDeclaration)
-                .filter(first -> first.number() > newest.number())
-                .isPresent();
+        boolean isRollback = active != null && history.isOlder(newest, active);
         String reason = (isRollback ? "rolled back to" : "declared again as in") + " revision " + newest.number();
         return isRollback && !seesAllInstances
                 ? Optional.empty()

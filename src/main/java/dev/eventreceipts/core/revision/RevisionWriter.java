@@ -87,10 +87,7 @@ class RevisionWriter {
         switch (change) {
             case Activate activation -> {
                 activate(history, activation, isFirstStartup);
-                if (changesSubscription(history, activation)) {
-                    publisher.publishEvent(
-                            new SubscriptionChanged(history.consumer(), hasEndedGap(history.consumer())));
-                }
+                publishChanges(history, activation);
             }
             case ScheduleEnd end -> {
                 revisions.setUndeclared(history.active().orElseThrow(), true);
@@ -109,11 +106,17 @@ class RevisionWriter {
         }
     }
 
-    private boolean hasEndedGap(String consumer) {
+    private void publishChanges(History before, Activate activation) {
         List<RevisionPeriod> periods = RevisionPeriod.listAll(
-                Objects.requireNonNull(revisions.readAll().get(consumer)));
-        return SubscriptionGap.findAll(periods).stream()
-                .anyMatch(gap -> gap.after().number() == periods.size());
+                Objects.requireNonNull(revisions.readAll().get(before.consumer())));
+        if (periods.size() > 1) {
+            publisher.publishEvent(new ContractChanged(periods.getLast()));
+        }
+        if (changesSubscription(before, activation)) {
+            boolean endsGap = SubscriptionGap.findAll(periods).stream()
+                    .anyMatch(gap -> gap.after().number() == periods.size());
+            publisher.publishEvent(new SubscriptionChanged(before.consumer(), endsGap));
+        }
     }
 
     private void activate(History history, Activate next, boolean isFirstStartup) {

@@ -237,7 +237,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
     }
 
     private Optional<Job> findResend(String consumer) {
-        return jobs.findRunning(this).stream()
+        return jobs.findUnfinished(this).stream()
                 .filter(job -> job.selection(this).command.decision == Decision.RESEND)
                 .filter(job -> consumer.equals(job.selection(this).filter.consumer()))
                 .findFirst();

@@ -12,6 +12,7 @@ import dev.eventreceipts.core.rejection.PlaceTable;
 import dev.eventreceipts.core.rejection.PlaceTable.Place;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
+import dev.eventreceipts.outbound.outbox.PauseService;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.host.Deadline;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -60,6 +62,7 @@ public class RejectionResolver {
     private final ProducerRegistry producers;
     private final DatabaseClock clock;
 
+    private final PauseService pauses;
     private final PlaceTable places;
     private final PlaceTable.Listener placeListener;
 
@@ -74,9 +77,11 @@ public class RejectionResolver {
             Database database,
             ProducerRegistry producers,
             DatabaseClock clock,
+            PauseService pauses,
             PlaceTable places,
             PlaceTable.Listener placeListener) {
         this.placeListener = placeListener;
+        this.pauses = pauses;
         this.places = places;
         this.openRejections = openRejections;
         this.rejections = rejections;
@@ -208,6 +213,9 @@ public class RejectionResolver {
                 dryRuns::readForOwnConsumer,
                 slice -> resolvable.putAll(DryRun.receiptsOfResolvable(dryRuns.run(slice))));
         if (!resolvable.isEmpty()) {
+            // A rejection that has yet to get its hold could not pass its place on to the producer's correction.
+            Set<String> renewing = pauses.findRenewing();
+            resolvable.keySet().removeIf(rejection -> renewing.contains(rejection.consumer()));
             database.runInWriteTransaction(() -> openRejections.resolve(resolvable));
         }
     }

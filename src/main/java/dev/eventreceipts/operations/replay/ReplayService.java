@@ -88,7 +88,7 @@ public class ReplayService {
 
     @EventListener
     void refuseResumeDuringReplay(ResumingInOrder resume) {
-        for (Job job : jobs.findRunning(jobKind)) {
+        for (Job job : jobs.findUnfinished(jobKind)) {
             EventFilter period = job.selection(jobKind).events();
             if (period != null && period.consumer().equals(resume.consumer())) {
                 throw resume.refusal("the replay " + toReplay(job).path());

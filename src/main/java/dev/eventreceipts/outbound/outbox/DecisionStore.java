@@ -34,6 +34,7 @@ public class DecisionStore {
     private final Database database;
     private final JdbcClient jdbc;
     private final MessageUpdater updates;
+    private final KeyRenewer keyRenewer;
     private final LedgerQueries ledgerQueries;
     private final ContractRegistry contracts;
 
@@ -41,11 +42,13 @@ public class DecisionStore {
             Database database,
             JdbcTemplate jdbc,
             MessageUpdater updates,
+            KeyRenewer keyRenewer,
             LedgerQueries ledgerQueries,
             ContractRegistry contracts) {
         this.database = database;
         this.jdbc = JdbcClient.create(jdbc);
         this.updates = updates;
+        this.keyRenewer = keyRenewer;
         this.ledgerQueries = ledgerQueries;
         this.contracts = contracts;
     }
@@ -76,7 +79,10 @@ public class DecisionStore {
         List<UUID> ids = decision == Decision.RESEND ? findWithData(locked) : locked;
         switch (decision) {
             case RETRY -> updates.retry(ids);
-            case RESEND -> updates.resend(ids);
+            case RESEND -> {
+                updates.resend(ids);
+                keyRenewer.renewResent(ids);
+            }
             case CONFIRM -> updates.confirmByDecision(ids);
             case DISMISS -> updates.finish(ids, decision.state());
         }

@@ -108,6 +108,6 @@ public class MessageRetention implements FreeTexts {
                 SqlValues.ID,
                 SqlValues.ids(receipts));
         jdbc.update("delete from event_receipts_outbox where receipt = any(?)", SqlValues.ids(receipts));
-        uncheckedKeys.forEach(updates::requestCheck);
+        updates.requestCheck(uncheckedKeys.stream());
     }
 }

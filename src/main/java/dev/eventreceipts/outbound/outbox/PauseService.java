@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.revision.PausedConsumers;
+import dev.eventreceipts.core.revision.Revision;
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.SqlValues;
@@ -30,13 +32,15 @@ import org.springframework.util.StringUtils;
  * ordering key or leased. Each statement that could do so checks the pause, so no instance can miss one.
  */
 @Service
-public class PauseService implements SmartInitializingSingleton {
+public class PauseService implements PausedConsumers, SmartInitializingSingleton {
 
     /**
-     * The SQL condition that the consumer {@code :consumer} is paused. Use it in a query's limit, because in a
-     * {@code where} clause, H2 would test it for each message of the backlog.
+     * The SQL condition that the consumer {@code :consumer} is paused, or {@linkplain #countRenewal waits for new
+     * keys}. Use it in a query's limit, because in a {@code where} clause, H2 would test it for each message of the
+     * backlog.
      */
-    static final String IS_PAUSED = "exists (select 1 from event_receipts_pause where consumer = :consumer and paused)";
+    static final String IS_PAUSED =
+            "exists (select 1 from event_receipts_pause where consumer = :consumer and (paused or renewals > 0))";
 
     private static final Logger log = LoggerFactory.getLogger(PauseService.class);
 
@@ -49,11 +53,11 @@ public class PauseService implements SmartInitializingSingleton {
     /** Is published before a paused consumer in strict order is resumed. A listener throws to prevent that. */
     public record ResumingInOrder(String consumer) {
 
-        /** @param job names a running job that still adds old events, which newer ones would overtake */
+        /** @param job names an unfinished job that still adds old events, which newer ones would overtake */
         public ProblemException refusal(String job) {
             return new ProblemException(
                     ProblemType.JOB_RUNNING,
-                    "%s has the order strict, and %s is still running. Resume it when that has ended, because newer events would otherwise run first."
+                    "%s has the order strict, and %s has not ended. Resume the consumer afterwards, because newer events would otherwise run first."
                             .formatted(consumer, job));
         }
     }
@@ -105,6 +109,11 @@ public class PauseService implements SmartInitializingSingleton {
         return change(consumer, true, operator, reason);
     }
 
+    /** Pauses a consumer in the name of the deployment, whatever its contract is by now. */
+    public void pauseAfterFailure(String consumer, String reason) {
+        change(consumer, true, Revision.DEPLOYMENT, reason);
+    }
+
     /**
      * Resumes a consumer if it is paused. The {@link Poller} then has a worker skip the consumer's backoff, because
      * only an instance that has the target knows how long a call may still be running.
@@ -128,15 +137,14 @@ public class PauseService implements SmartInitializingSingleton {
         if (contracts.history(consumer).revisions().isEmpty()) {
             throw ProblemException.notFound("consumer");
         }
-        String insert = "insert into event_receipts_pause (consumer) values (?)";
+
         String update =
                 "update event_receipts_pause set paused = ?, retry_due = ?, operator = ?, reason = ?, changed_at = current_timestamp where consumer = ? and paused <> ?";
         // The reason of a resume is stored only in the audit log, where retention reaches it.
         String pauseReason = isPaused ? reason : null;
         return database.inWriteTransaction(() -> {
             if (isPaused) {
-                database.shared()
-                        .insertMissing(insert, "consumer", List.<@Nullable Object[]>of(new Object[] {consumer}));
+                insertRow(consumer);
             }
             boolean hasChanged =
                     jdbc.update(update, isPaused, !isPaused, operator, pauseReason, consumer, isPaused) > 0;
@@ -148,6 +156,27 @@ public class PauseService implements SmartInitializingSingleton {
             }
             return hasChanged;
         });
+    }
+
+    private void insertRow(String consumer) {
+        String insert = "insert into event_receipts_pause (consumer) values (?)";
+        database.shared().insertMissing(insert, "consumer", List.<@Nullable Object[]>of(new Object[] {consumer}));
+    }
+
+    /**
+     * Counts a job that gives the consumer's events new keys, in the caller's transaction. No message is released or
+     * leased until all such jobs have ended, but operators see no pause.
+     *
+     * @param change 1 when the job is added, and -1 when it ends
+     */
+    public void countRenewal(String consumer, int change) {
+        insertRow(consumer);
+        jdbc.update("update event_receipts_pause set renewals = renewals + ? where consumer = ?", change, consumer);
+    }
+
+    public Set<String> findRenewing() {
+        return new HashSet<>(
+                jdbc.queryForList("select consumer from event_receipts_pause where renewals > 0", String.class));
     }
 
     /** When the consumer was resumed; empty unless its backoff has yet to be skipped. */
@@ -193,6 +222,7 @@ public class PauseService implements SmartInitializingSingleton {
         return contracts.freshIfAvailable().find(pause.consumer).isEmpty();
     }
 
+    @Override
     public Set<String> findPaused() {
         return findAll().stream().map(Pause::consumer).collect(Collectors.toSet());
     }

@@ -8,10 +8,13 @@ import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.SqlValues;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
 
 /**
@@ -22,18 +25,21 @@ import org.springframework.stereotype.Component;
 public class PlaceKeeper implements PlaceTable.Listener {
 
     /**
-     * Finds a message that arrived after a rejection, and that is delivered or has been released. A rejection from an
-     * earlier build has only an instance's time, so for it, the receipt's time must be later too.
+     * Whether the message {@code m} arrived after the rejection {@code p}. A rejection without a stored place has only
+     * an instance's time, so for it, the receipt's time must be later too.
      */
-    private static final String FIND_LATER_RUN = """
-            select 1 from (
-                (select receipt, arrived_at, place from event_receipts_outbox
-                    where ordering_key = :key and state = (select 'confirmed')
-                    order by ordering_key desc, state desc, version desc, arrived_at desc, place desc limit 1)
-                union all
-                (select receipt, arrived_at, place from event_receipts_outbox where head_of = :key and (state <> 'dismissed') is true)) m
-            where (m.arrived_at, m.place) > (:arrivedAt, :index) and (:hasPlace
-                or (select recorded_at from event_receipts_receipt r where r.id = m.receipt) > :arrivedAt)""";
+    private static final String IS_LATER = """
+            (m.arrived_at, m.place) > (p.arrived_at, p.place) and (p.is_stored
+                or (select recorded_at from event_receipts_receipt r where r.id = m.receipt) > p.arrived_at)""";
+
+    /** Finds the rejections in whose key a later message is delivered or has been released. */
+    private static final String FIND_OVERTAKEN = """
+            select p.id from unnest(cast(:id as uuid array), cast(:holds as uuid array),
+                cast(:arrived_at as timestamp with time zone array), cast(:place as integer array),
+                cast(:is_stored as boolean array)) p (id, holds, arrived_at, place, is_stored)
+            where (select %1$s from event_receipts_outbox m where m.ordering_key = p.holds and m.state = (select 'confirmed')
+                    order by m.ordering_key desc, m.state desc, m.version desc, m.arrived_at desc, m.place desc limit 1)
+                or (select %1$s from event_receipts_outbox m where m.head_of = p.holds and (m.state <> 'dismissed') is true)""".formatted(IS_LATER);
 
     private final Database database;
     private final PlaceTable places;
@@ -73,7 +79,10 @@ public class PlaceKeeper implements PlaceTable.Listener {
             UUID key = OutboxMessageTable.orderingKeyOf(
                     message, Objects.requireNonNull(message.verdict().key()));
             wake(handOver(
-                    ofEvents, message.receipt(), key, place -> place.consumer().equals(message.consumer())));
+                    ofEvents,
+                    message.receipt(),
+                    key,
+                    place -> message.consumer().equals(place.consumer())));
         }
     }
 
@@ -94,7 +103,7 @@ public class PlaceKeeper implements PlaceTable.Listener {
     }
 
     private void wake(List<Place> ended) {
-        ended.stream().map(Place::key).filter(Objects::nonNull).distinct().forEach(updates::requestCheck);
+        updates.requestCheck(ended.stream().map(Place::key));
     }
 
     /**
@@ -102,19 +111,62 @@ public class PlaceKeeper implements PlaceTable.Listener {
      * releases no further message until the caller's transaction has ended.
      */
     public boolean isOvertaken(Rejection rejection, UUID key) {
-        sequencer.lock(database.shared().pipeline(), Objects.requireNonNull(rejection.consumer()));
-        Optional<Place> place =
-                places.findOpen(List.of(rejection.id())).stream().findFirst();
-        return !database.shared()
-                .sql(FIND_LATER_RUN)
-                .param("key", key)
-                .param("hasPlace", place.isPresent())
-                .param(
-                        "arrivedAt",
-                        SqlValues.timestamp(place.map(Place::arrivedAt).orElse(rejection.firstSeenAt())))
-                .param("index", place.map(Place::index).orElse(0))
-                .query()
-                .listOfRows()
-                .isEmpty();
+        sequencer.lock(Objects.requireNonNull(rejection.consumer()));
+        Map<UUID, Place> stored = findPlaces(List.of(rejection.id()));
+        return !findOvertaken(List.of(toPlace(rejection, key, stored)), stored).isEmpty();
+    }
+
+    /**
+     * Lets locked rejections hold the keys that a changed contract reads. A rejection holds nothing if a later event of
+     * its new key has already run.
+     */
+    public void renewHolds(Map<Rejection, UUID> keys) {
+        Map<UUID, Place> stored =
+                findPlaces(keys.keySet().stream().map(Rejection::id).toList());
+        List<Place> changed = keys.entrySet().stream()
+                .map(each -> toPlace(each.getKey(), each.getValue(), stored))
+                .filter(place -> !place.equals(stored.get(place.rejection())))
+                .toList();
+        Set<UUID> overtaken = findOvertaken(changed, stored);
+        List<Place> former = changed.stream()
+                .map(place -> stored.get(place.rejection()))
+                .filter(Objects::nonNull)
+                .toList();
+        places.move(Stream.concat(
+                        changed.stream().filter(place -> !overtaken.contains(place.rejection())),
+                        former.stream()
+                                .filter(place -> overtaken.contains(place.rejection()))
+                                .map(place -> place.withKey(null)))
+                .toList());
+        wake(former);
+    }
+
+    /** Ends the holds and the places of locked rejections whose consumer has left the order {@code STRICT}. */
+    public void endHolds(List<UUID> rejections) {
+        List<Place> former = places.findOpen(rejections);
+        places.forget(former);
+        wake(former);
+    }
+
+    private Map<UUID, Place> findPlaces(List<UUID> rejections) {
+        return places.findOpen(rejections).stream().collect(Collectors.toMap(Place::rejection, place -> place));
+    }
+
+    private static Place toPlace(Rejection rejection, UUID key, Map<UUID, Place> stored) {
+        Place own = stored.get(rejection.id());
+        return own == null
+                ? new Place(
+                        rejection.id(), rejection.consumer(), rejection.event().type(), key, rejection.firstSeenAt(), 0)
+                : own.withKey(key);
+    }
+
+    private Set<UUID> findOvertaken(List<Place> wanted, Map<UUID, Place> stored) {
+        return database.shared()
+                .sql(FIND_OVERTAKEN)
+                .params(PlaceTable.toRows(wanted)
+                        .column("is_stored", Boolean.class, place -> stored.containsKey(place.rejection()))
+                        .asArrays(""))
+                .query(SqlValues.ID)
+                .set();
     }
 }

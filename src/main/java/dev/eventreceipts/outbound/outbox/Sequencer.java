@@ -1,6 +1,8 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.core.rejection.PlaceTable;
+import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.outbox.KeyPosition.Turn;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.Pipeline;
@@ -14,6 +16,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -108,6 +111,20 @@ public class Sequencer {
             where m.receipt is not null order by version desc""".replace(":none", Long.toString(KeyPosition.NO_VERSION));
 
     /**
+     * Finds the failed, uncertain and retrying messages that must block a key in strict order. Usually that is only the
+     * head, but a change of the contract can move several into one key.
+     */
+    private static final String FIND_BLOCKERS = """
+            select receipt, ordering_key, state, order_mode, is_counted, version, arrived_at, place, null as holder
+            from unnest(array(select (select receipt from event_receipts_outbox
+                    where ordering_key = k.id and state = states.name
+                    order by ordering_key, state, version, arrived_at, place limit 1)
+                from unnest(cast(:keys as uuid array)) k (id),
+                    (values ('failed'), ('uncertain'), ('pending')) states (name))) found (id)
+                left join %s m on m.receipt = found.id
+            where order_mode = 'STRICT' and (state <> 'pending' or due_at > current_timestamp) order by arrived_at, place""";
+
+    /**
      * Finds a waiting message that has a count or an event time to sort by, and that arrived before a given message. It
      * examines only the first 1,000 such messages of the key.
      */
@@ -120,7 +137,11 @@ public class Sequencer {
 
     private final String insertLockRow;
     private final String findCandidates;
+    private final String findBlockers;
+    private final Database database;
     private final MessageUpdater updates;
+    private final KeyRenewer keyRenewer;
+    private final ContractRegistry contracts;
 
     private final Set<String> consumersWithOrderedMessages = ConcurrentHashMap.newKeySet();
 
@@ -139,14 +160,18 @@ public class Sequencer {
     /** A message that asks for a check of its key; its id is null if a search for the key has found none. */
     private record Check(@Nullable UUID message, UUID key) {}
 
-    /** A waiting or confirmed message on which the choice of its key's next message depends. */
+    /** A message on which the choice of its key's next message depends. */
     private record Candidate(UUID id, UUID key, boolean isWaiting, boolean isHeld, KeyPosition position) {}
 
-    Sequencer(Database database, MessageUpdater updates) {
+    Sequencer(Database database, MessageUpdater updates, KeyRenewer keyRenewer, ContractRegistry contracts) {
+        String foundMessages = database.dialect().tableForJoin("event_receipts_outbox", "receipt", "found.id");
         this.insertLockRow = database.dialect().insertKeySql("event_receipts_sequencer", "consumer");
-        this.findCandidates = FIND_CANDIDATES.formatted(
-                database.dialect().tableForJoin("event_receipts_outbox", "receipt", "found.id"), PlaceTable.HOLDER_SQL);
+        this.findCandidates = FIND_CANDIDATES.formatted(foundMessages, PlaceTable.HOLDER_SQL);
+        this.findBlockers = FIND_BLOCKERS.formatted(foundMessages);
+        this.database = database;
         this.updates = updates;
+        this.keyRenewer = keyRenewer;
+        this.contracts = contracts;
     }
 
     /**
@@ -181,15 +206,22 @@ public class Sequencer {
             pipeline.update(insertLockRow, Map.of("consumer", consumer));
             return Progress.BLOCKED;
         }
+        if (keyRenewer.renewLate(consumer, due.keySet())) {
+            return new Progress(true, false, List.of());
+        }
         boolean hasBacklog = scope == null && due.size() == BATCH;
         if (hasBacklog) {
             due.putAll(findChecks(pipeline, FIND_LATEST_DUE, range));
             due.putAll(findChecks(pipeline, FIND_DUE_RETRIES, keysOf(due)));
         }
         Result<Integer> checked = updates.lineUp(pipeline, List.copyOf(due.keySet()));
+        Optional<Result<List<Candidate>>> blockers = contracts
+                .findLastKeyChange(consumer)
+                .map(_ -> pipeline.query(findBlockers, keysOf(due), Sequencer::toCandidate));
         List<Candidate> candidates = pipeline.query(findCandidates, keysOf(due), Sequencer::toCandidate)
                 .get();
-        List<UUID> superseded = chooseHeads(pipeline, candidates, scope);
+        List<UUID> superseded = chooseHeads(
+                pipeline, consumer, candidates, blockers.map(Result::get).orElse(List.of()), scope);
         boolean hasAdvancedFullBatch = hasBacklog && checked.get() > 0;
         boolean hasMore = hasAdvancedFullBatch || !superseded.isEmpty();
         boolean isBlocked = checked.get() < due.size();
@@ -197,7 +229,8 @@ public class Sequencer {
     }
 
     /** Keeps every instance from releasing a message of this consumer until the caller's transaction has ended. */
-    void lock(Pipeline pipeline, String consumer) {
+    public void lock(String consumer) {
+        Pipeline pipeline = database.shared().pipeline();
         Map<String, Object> row = Map.of("consumer", consumer);
         pipeline.update(insertLockRow, row);
         pipeline.query(
@@ -230,13 +263,20 @@ public class Sequencer {
 
     /**
      * Releases the first waiting message of each key that has no released message (no <em>head</em>), unless an earlier
-     * rejection holds the key. Returns the messages that were superseded instead; the next call of {@link #advance}
-     * checks their keys again.
+     * rejection holds the key, or an earlier message blocks it. Returns the messages that were superseded instead; the
+     * next call of {@link #advance} checks their keys again.
      */
-    private List<UUID> chooseHeads(Pipeline pipeline, List<Candidate> candidates, @Nullable Set<UUID> scope) {
+    private List<UUID> chooseHeads(
+            Pipeline pipeline,
+            String consumer,
+            List<Candidate> candidates,
+            List<Candidate> blockers,
+            @Nullable Set<UUID> scope) {
+        Map<UUID, List<Candidate>> blockersByKey = groupByKey(blockers, _ -> true);
         Map<UUID, List<Candidate>> confirmedByKey = groupByKey(candidates, candidate -> !candidate.isWaiting);
         List<UUID> heads = new ArrayList<>();
         List<UUID> held = new ArrayList<>();
+        List<UUID> blocking = new ArrayList<>();
         List<UUID> overtaken = new ArrayList<>();
         List<UUID> superseded = new ArrayList<>();
         for (List<Candidate> waiting :
@@ -250,8 +290,18 @@ public class Sequencer {
                 held.add(first.id);
                 continue;
             }
-            Turn turn = confirmedByKey.getOrDefault(first.key, List.of()).stream()
-                    .map(confirmed -> first.position.turnAfter(confirmed.position))
+            Candidate oldest = blockersByKey.getOrDefault(first.key, waiting).getFirst();
+            if (!oldest.isWaiting && oldest.position.isOlderThan(first.position)) {
+                blocking.add(oldest.id);
+                continue;
+            }
+            List<Candidate> confirmed = confirmedByKey.getOrDefault(first.key, List.of());
+            if (confirmed.stream().anyMatch(each -> forgetIfOfFormerKey(consumer, first, each))) {
+                updates.keepCheck(pipeline, List.of(first.id));
+                continue;
+            }
+            Turn turn = confirmed.stream()
+                    .map(each -> first.position.turnAfter(each.position))
                     .max(Comparator.naturalOrder())
                     .orElse(Turn.IN_ORDER);
             switch (turn) {
@@ -266,6 +316,9 @@ public class Sequencer {
         if (!held.isEmpty()) {
             updates.checkLater(pipeline, held);
         }
+        if (!blocking.isEmpty()) {
+            updates.block(pipeline, blocking);
+        }
         if (!heads.isEmpty()) {
             updates.promote(pipeline, heads, overtaken);
         }
@@ -273,6 +326,13 @@ public class Sequencer {
             updates.supersede(pipeline, superseded);
         }
         return superseded;
+    }
+
+    private boolean forgetIfOfFormerKey(String consumer, Candidate waiting, Candidate confirmed) {
+        return waiting.position.mode() != EventOrder.ONCE
+                && waiting.position.isOlderThan(confirmed.position)
+                && keyRenewer.forgetFormerKey(
+                        consumer, waiting.key, waiting.id, confirmed.id, confirmed.position.arrivedAt());
     }
 
     private static Map<UUID, List<Candidate>> groupByKey(List<Candidate> candidates, Predicate<Candidate> filter) {

@@ -19,6 +19,7 @@
  *       is next.
  *   <li>{@link PlaceKeeper}: in strict order, a key's messages also wait for an earlier rejection, and the message that
  *       resolves it takes its place.
+ *   <li>{@link KeyRenewer} moves unfinished messages to the keys of a changed contract.
  *   <li>{@link Poller} finds the consumers that have due messages.
  *   <li>{@link OutboxStore} leases messages, and stores each {@link Attempt}, whose {@link AttemptResult} decides the
  *       next {@link MessageState}.

@@ -61,7 +61,7 @@ public class Job {
     public static final int MAX_RATE = 10_000;
 
     /** The result that is counted for an item that was skipped because processing it failed repeatedly. */
-    static final String SKIPPED = "skipped-after-errors";
+    public static final String SKIPPED = "skipped-after-errors";
 
     private static final int MAX_SKIPPED = 100;
 

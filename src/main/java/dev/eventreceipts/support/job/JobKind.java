@@ -23,6 +23,14 @@ public interface JobKind<S> {
         return false;
     }
 
+    /** Whether events wait for this job, so that its steps should follow each other without a pause. */
+    default boolean isUrgent() {
+        return false;
+    }
+
+    /** Is called in the transaction in which a step in the background, or its failure, ends a job. */
+    default void afterEnd(Job job) {}
+
     /**
      * Finds the next items of a job, and changes none of them yet. It is called in the write transaction that also runs
      * the step and stores the progress. It may {@linkplain Job#fail end the job}.

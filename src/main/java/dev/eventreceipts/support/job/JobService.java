@@ -11,6 +11,7 @@ import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.springframework.data.domain.Limit;
 import org.springframework.stereotype.Service;
 
@@ -110,8 +111,10 @@ public class JobService {
         return repository.findLockedById(id).filter(job -> job.kind().equals(kind.name()));
     }
 
-    public List<Job> findRunning(JobKind<?> kind) {
-        return jobRunner.findRunning().stream()
+    /** The running and the paused jobs of one type. */
+    public List<Job> findUnfinished(JobKind<?> kind) {
+        return Stream.of(Job.State.RUNNING, Job.State.PAUSED)
+                .flatMap(state -> jobRunner.findIn(state).stream())
                 .filter(job -> job.kind().equals(kind.name()))
                 .toList();
     }

@@ -259,6 +259,38 @@ class RollbackIntegrationTests {
         }
 
         @Test
+        void rollbackToAStricterConditionIsAGap() throws IOException {
+            String strict = "from: [ci], types: [note.strict], when: ['/text=old'], deliver-to: nowhere";
+            declare("strict", strict);
+            declare("strict", "from: [ci], types: [note.strict], when: ['/text!=test'], deliver-to: nowhere");
+            declare("strict", strict);
+            send("note.strict", "missed");
+            send("note.strict", "test");
+            declare("strict", strict + ", result-version: 2");
+            send("note.strict", "missed");
+
+            declare(
+                    "strict",
+                    "from: [ci], types: [note.strict], when: ['/text!=test'], deliver-to: nowhere, result-version: 2");
+
+            await().untilAsserted(
+                            () -> assertThat(findIncidents("strict").toString()).contains("has missed 2 events"));
+        }
+
+        @Test
+        void intendedFilterIsNoGapEvenAcrossARollback() throws IOException {
+            String all = "from: [ci], types: [note.intended]";
+            String filtered = all + ", when: ['/text=wanted']";
+            for (String contract :
+                    List.of(all, filtered, filtered + ", result-version: 2", filtered, all, filtered, all)) {
+                declare("intended", contract);
+                send("note.intended", "unwanted");
+            }
+
+            assertThat(running.bean(MissedEventService.class).find("intended")).isEmpty();
+        }
+
+        @Test
         void gapWithoutEventsOfTheInterruptedTypeIsNotReported() throws IOException {
             declare("quiet", "from: [ci], types: [note.quiet]");
             remove("quiet");

@@ -11,7 +11,9 @@ import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.operations.replay.RejectionResolver;
+import dev.eventreceipts.operations.replay.ReplayService;
 import dev.eventreceipts.outbound.outbox.Parcels.Step;
+import dev.eventreceipts.support.job.Job;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -283,8 +285,11 @@ class HeldKeyIntegrationTests {
 
             assertThat(refusal.line()).isEqualTo("409  job-running");
             assertThat(refusal.at("/detail")).contains("/replays/" + replay);
-            jdbc.update(
-                    "update event_receipts_job set state = 'CANCELLED', ended_at = current_timestamp where state = 'RUNNING'");
+            ReplayService replays = receiver.bean(ReplayService.class);
+            replays.changeState(UUID.fromString(replay), Job.State.PAUSED, "ada", null);
+            assertThat(client.postJson("/consumers/tracking/resume", "{}").status())
+                    .isEqualTo(409);
+            replays.changeState(UUID.fromString(replay), Job.State.CANCELLED, "ada", null);
             pause("resume");
         }
 

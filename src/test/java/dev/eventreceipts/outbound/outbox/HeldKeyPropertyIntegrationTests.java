@@ -25,7 +25,8 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /**
- * Strict order under random operations on two instances, and with many held keys. {@code -Dorder.seed} repeats a run.
+ * Strict order under random operations and changes of its key on two instances, and with many held keys.
+ * {@code -Dorder.seed} repeats a run.
  */
 @Tag("slow")
 class HeldKeyPropertyIntegrationTests {
@@ -46,9 +47,10 @@ class HeldKeyPropertyIntegrationTests {
 
     private int lastNumber;
     private int newestVersion = 1;
+    private String order = "key: parcel, mode: strict";
 
     HeldKeyPropertyIntegrationTests() throws IOException {
-        parcels.accept("1");
+        parcels.orderBy(order, "1");
     }
 
     @AfterEach
@@ -75,6 +77,12 @@ class HeldKeyPropertyIntegrationTests {
             if (i % 25 == 0) {
                 assertThatHeldKeysHaveAnIncident();
                 acceptNextVersion();
+            }
+            if (i % 30 == 0) {
+                changeKeyOrScope();
+            }
+            if (i % 80 == 0) {
+                leaveStrictOrderAndReturn();
             }
             if (i % 70 == 0) {
                 instances.removeFirst().close();
@@ -131,6 +139,48 @@ class HeldKeyPropertyIntegrationTests {
         assertThat(jdbc.sql(scansOfRejections).query(Long.class).single()).isEqualTo(scanned);
     }
 
+    @Test
+    @Tag("large")
+    void renewalOfAHundredThousandKeysContinuesAfterItsInstanceHasStopped() {
+        instances.add(parcels.start(database));
+        var jdbc = JdbcClient.create(new DriverManagerDataSource(database, "postgres", "postgres"));
+        client().postJson("/consumers/tracking/pause", "{}");
+        for (int batch = 0; batch < 200; batch++) {
+            Parcels.sendBatch(
+                    client(),
+                    IntStream.range(batch * 50, batch * 50 + 50)
+                            .boxed()
+                            .flatMap(key -> Parcels.stepsOf("p" + key, 10, 0).stream())
+                            .toList());
+        }
+        jdbc.sql("create table former as select distinct ordering_key from event_receipts_outbox")
+                .update();
+
+        declare("key: truck, mode: strict");
+        await().until(() -> jdbc.sql("select total > 0 from event_receipts_job")
+                .query(Boolean.class)
+                .single());
+        instances.removeFirst().close();
+        assertThat(jdbc.sql("select state from event_receipts_job")
+                        .query(String.class)
+                        .single())
+                .isEqualTo("RUNNING");
+        instances.add(parcels.start(database));
+
+        await().atMost(Duration.ofMinutes(5))
+                .until(() -> jdbc.sql("select renewals = 0 from event_receipts_pause")
+                        .query(Boolean.class)
+                        .single());
+        assertThat(jdbc.sql("select total from event_receipts_job")
+                        .query(Integer.class)
+                        .single())
+                .isEqualTo(100_000);
+        assertThat(jdbc.sql("select count(*) from event_receipts_outbox natural join former")
+                        .query(Integer.class)
+                        .single())
+                .isZero();
+    }
+
     private void awaitAll(String effects) {
         await().atMost(Duration.ofMinutes(5))
                 .pollInterval(Duration.ofSeconds(1))
@@ -173,12 +223,36 @@ class HeldKeyPropertyIntegrationTests {
         expected.remove(step);
     }
 
+    /** Each parcel has a truck of its own, so all of these keys demand the same order. */
+    private void changeKeyOrScope() {
+        order = "key: %s, mode: strict, scope: %s"
+                .formatted(random.nextBoolean() ? "parcel" : "truck", random.nextBoolean() ? "source" : "all");
+        declare(order);
+    }
+
+    /** The events that arrive in another mode run in strict order, because the consumer is paused in the meantime. */
+    private void leaveStrictOrderAndReturn() {
+        acceptNextVersion();
+        List.copyOf(open).forEach(this::replay);
+        assertThatHeldKeysHaveAnIncident();
+        client().postJson("/consumers/tracking/pause", "{}");
+        declare(List.of("", "key: parcel", "key: truck, mode: latest, by: number")
+                .get(random.nextInt(3)));
+        Parcels.sendBatch(client(), Stream.generate(this::nextStep).limit(20).toList());
+        changeKeyOrScope();
+        client().postJson("/consumers/tracking/resume", "{}");
+    }
+
     private void acceptNextVersion() {
         newestVersion++;
+        declare(order);
+    }
+
+    private void declare(String newOrder) {
         String versions = IntStream.rangeClosed(1, newestVersion)
                 .mapToObj(String::valueOf)
                 .collect(Collectors.joining(","));
-        parcels.accept(versions, instances.toArray(RunningReceiver[]::new));
+        parcels.orderBy(newOrder, versions, instances.toArray(RunningReceiver[]::new));
     }
 
     /** A key that no open step holds must have run to its end. Any other needs an incident about rejections. */

@@ -11,6 +11,7 @@ import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -27,18 +28,26 @@ final class Parcels implements AutoCloseable {
 
     ContractDirectory contracts = new ContractDirectory();
 
+    /** The target's status for an event's id, if it is not 200. An attempt waits until the status is known. */
+    final Map<String, CompletableFuture<Integer>> statuses = new ConcurrentHashMap<>();
+
     private final Map<String, List<String>> effects = new ConcurrentHashMap<>();
     private final WebServer target = new WebServer(exchange -> {
         String id = exchange.getRequestHeaders().getFirst("ce-id");
-        add(id, exchange.getRequestHeaders().containsKey("receipt-overtaken"));
-        WebServer.answer(200).handle(exchange);
+        int status = statuses.getOrDefault(id, CompletableFuture.completedFuture(200))
+                .join();
+        if (status == 200) {
+            add(id, exchange.getRequestHeaders().containsKey("receipt-overtaken"));
+        }
+        WebServer.answer(status).handle(exchange);
     });
 
     /** One event. Its id is the parcel and the number. */
     record Step(String parcel, int number, int version, String source, String data) {
 
         Step(String parcel, int number, int version) {
-            this(parcel, number, version, SOURCE, "\"parcel\": \"%s\", \"status\": \"moved\"".formatted(parcel));
+            this(parcel, number, version, SOURCE, """
+                    "parcel": "%1$s", "truck": "t-%1$s", "number": %2$d, "status": "moved\"""".formatted(parcel, number));
         }
 
         Step withData(String members) {
@@ -93,6 +102,23 @@ final class Parcels implements AutoCloseable {
                 order: { key: parcel, %s }
                 deliver-to: depot
                 """.formatted(consumer, versions, order));
+    }
+
+    /**
+     * Lets the consumer also read each parcel's truck and the step's number, and activates that on the instances.
+     *
+     * @param order such as {@code key: truck}; empty for none
+     */
+    void orderBy(String order, String versions, RunningReceiver... instances) {
+        contracts.write(CONSUMER, """
+                id: tracking
+                types: [step]
+                versions: [%s]
+                reads: [{ field: parcel, type: string }, { field: truck, type: string }, { field: number, type: integer }]
+                deliver-to: depot
+                %s
+                """.formatted(versions, order.isEmpty() ? "" : "order: { " + order + " }"));
+        reload(instances);
     }
 
     /** Lets the consumer accept these versions, and activates that on the instances. */

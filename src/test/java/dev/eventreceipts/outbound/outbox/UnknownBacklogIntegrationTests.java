@@ -119,7 +119,7 @@ class UnknownBacklogIntegrationTests {
         var database = running.bean(Database.class);
         OutboxStore.Lease lease = new StubTarget().leaseOf("billing@1", 16);
         return Stream.of(
-                update("requestCheck", 100, () -> updates.requestCheck(KEY)),
+                update("requestCheck", 100, () -> updates.requestCheck(Stream.of(KEY))),
                 update(
                         "lease",
                         100,
