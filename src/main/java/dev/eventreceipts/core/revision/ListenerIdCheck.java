@@ -1,17 +1,28 @@
 package dev.eventreceipts.core.revision;
 
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.stereotype.Component;
+import org.springframework.util.ClassUtils;
 
 /**
  * Fails startup if a method of an active listener now has a different listener id. Old and new instances would both
  * call the method for each event, and the new id has no receipts by which to recognize a retry.
  *
- * <p>Methods are compared by class and name, so a renamed record does not hide a changed id.
+ * <p>Methods are compared by class and name, so a renamed record does not hide a changed id. If the class is renamed
+ * too, a new id for the events of a vanished listener is refused until a person says that this listener was removed.
  */
 @Component
 class ListenerIdCheck implements SmartInitializingSingleton {
@@ -19,11 +30,24 @@ class ListenerIdCheck implements SmartInitializingSingleton {
     private final LocalContractRegistry localContracts;
     private final RevisionTable revisions;
     private final Database database;
+    private final ObjectProvider<PausedConsumers> pauses;
+    private final List<String> removedListeners;
+    private final @Nullable ClassLoader classLoader;
 
-    ListenerIdCheck(LocalContractRegistry localContracts, RevisionTable revisions, Database database) {
+    /** @param pauses is a provider, because that bean needs the contracts */
+    ListenerIdCheck(
+            LocalContractRegistry localContracts,
+            RevisionTable revisions,
+            Database database,
+            ObjectProvider<PausedConsumers> pauses,
+            ContractProperties properties,
+            Host host) {
         this.localContracts = localContracts;
         this.revisions = revisions;
         this.database = database;
+        this.pauses = pauses;
+        this.removedListeners = properties.removedListeners();
+        this.classLoader = host.context().getClassLoader();
     }
 
     /** Runs the check early, so that startup fails before the application's runners can change anything. */
@@ -39,14 +63,48 @@ class ListenerIdCheck implements SmartInitializingSingleton {
                 declared.put(id, declaration.origin());
             }
         });
-        Map<String, String> active = new HashMap<>();
-        revisions
-                .readAll()
-                .forEach((id, history) -> history.active()
-                        .map(Revision::source)
-                        .filter(Revision.Source::isListener)
-                        .ifPresent(source -> active.put(id, source.origin())));
-        compare(declared, active);
+        Map<String, History> histories = revisions.readAll();
+        List<Revision> active = histories.values().stream()
+                .flatMap(history -> history.active().stream())
+                .filter(revision -> revision.source().isListener())
+                .toList();
+        compare(
+                declared,
+                active.stream()
+                        .collect(Collectors.toMap(
+                                Revision::consumer, each -> each.source().origin())));
+        Set<String> accountedFor = new HashSet<>(localContracts.declarations().keySet());
+        accountedFor.addAll(removedListeners);
+        accountedFor.addAll(pauses.getObject().findPaused());
+        localContracts.declarations().forEach((id, declaration) -> {
+            if (declaration.isListener() && !histories.containsKey(id)) {
+                active.forEach(old -> checkNotRenamed(declaration.contract(), old, accountedFor, classLoader));
+            }
+        });
+    }
+
+    /**
+     * Fails if a new listener may be an active one under another id. If the class of that one still exists, only some
+     * instances run it, for example with a profile.
+     *
+     * @param accountedFor the ids that are still declared here, paused, or known to be removed
+     */
+    static void checkNotRenamed(
+            ConsumerContract added, Revision old, Set<String> accountedFor, @Nullable ClassLoader classLoader) {
+        String oldId = old.consumer();
+        if (!accountedFor.contains(oldId)
+                && added.sharesEventsWith(ContractYaml.readRejectingAll(old.text()))
+                && Declaration.methodsIn(old.source().origin()).stream()
+                        .noneMatch(method ->
+                                ClassUtils.isPresent(method.substring(0, method.lastIndexOf('.')), classLoader))) {
+            throw new InvalidSetupException(
+                    ("The listener %s is new, and gets the same events as the active listener %s, whose code (%s) is gone."
+                                    + " If it is the same listener with another id, it would handle events twice, and overtake those that wait.")
+                            .formatted(added.id(), oldId, old.source().origin()),
+                    ("If you have renamed the listener, change its id back to %1$s; the class can keep its new name."
+                                    + " If you have removed it, and %2$s does different work, set event-receipts.removed-listeners=%1$s.")
+                            .formatted(oldId, added.id()));
+        }
     }
 
     /**

@@ -1,10 +1,16 @@
 package dev.eventreceipts.core.revision;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatNoException;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.support.host.InvalidSetupException;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +49,32 @@ class ListenerIdCheckTests {
     })
     void otherChangesAreAllowed(String change, String active, String declared) {
         assertThatNoException().as(change).isThrownBy(() -> ListenerIdCheck.compare(parse(declared), parse(active)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a renamed class and id,                 com.acme.Gone,    invoice.paid, shop,  '',  true",
+        "a listener behind a profile,            java.lang.String, invoice.paid, shop,  '',  false",
+        "a listener of another type,             com.acme.Gone,    invoice.sent, shop,  '',  false",
+        "a listener of another producer,         com.acme.Gone,    invoice.paid, other, '',  false",
+        "'a moved, paused or removed listener',  com.acme.Gone,    invoice.paid, shop,  old, false",
+    })
+    void newIdMustNotReplaceAListenerWhoseClassIsGone(
+            String change, String oldClass, String type, String producer, String accountedFor, boolean isRefused) {
+        var old = new Revision(
+                "old",
+                1,
+                Instant.EPOCH,
+                "{ id: old, from: [%s], types: [%s] }".formatted(producer, type),
+                new Revision.Source("hash", oldClass + ".book", true, null),
+                "added",
+                null);
+        ConsumerContract added = ContractYaml.readRejectingAll("{ id: new, from: [shop], types: [invoice.paid] }");
+
+        assertThat(catchThrowable(() -> ListenerIdCheck.checkNotRenamed(added, old, Set.of(accountedFor), null))
+                        != null)
+                .as(change)
+                .isEqualTo(isRefused);
     }
 
     private static Map<String, String> parse(String listeners) {

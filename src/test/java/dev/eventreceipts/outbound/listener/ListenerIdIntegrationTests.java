@@ -112,6 +112,28 @@ class ListenerIdIntegrationTests {
     }
 
     @Test
+    void newIdInARenamedClassFailsStartupUnlessTheOldListenerWasRemoved() {
+        String database = PostgresServer.newDatabase();
+        try (Deployment old = new Deployment(database, OldId.class)) {
+            old.database().update("update event_receipts_revision set origin = 'com.acme.Gone.book'");
+
+            assertThatThrownBy(() -> new Deployment(database, NewId.class).close())
+                    .hasStackTraceContaining(
+                            "The listener new is new, and gets the same events as the active listener old")
+                    .hasStackTraceContaining("event-receipts.removed-listeners=old");
+
+            new Deployment(database, NewId.class, "event-receipts.removed-listeners=old").close();
+            new Deployment(database, NewId.class).close(); // as in a rollback to a known id
+            old.database().update("delete from event_receipts_revision where consumer = 'new'");
+            old.operator().postJson("/consumers/old/pause", "{}");
+            new Deployment(database, NewId.class).close(); // as in the manual's steps for a removal
+            old.operator().postJson("/consumers/old/resume", "{}");
+            old.database().update("delete from event_receipts_revision where consumer = 'new'");
+            new Deployment(database, BothIds.class).close(); // a moved class beside a new listener
+        }
+    }
+
+    @Test
     void cutoverHandlesEachEventOnce(CapturedOutput log) throws GeneralSecurityException {
         String database = PostgresServer.newDatabase();
         Deployment first = new Deployment(database, OldId.class);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Startup cannot notice that a listener's id and method were renamed together, so a replay would repeat its work. */
+/** A listener's id and method were renamed together in a class that still exists, so a replay would repeat its work. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
 class RenamedListenerIntegrationTests {
