@@ -27,7 +27,6 @@ class HoldRenewer {
     private final ValidationService validation;
     private final ContractRegistry contracts;
     private final LedgerQueries ledgerQueries;
-
     private final PlaceKeeper placeKeeper;
 
     HoldRenewer(
@@ -42,7 +41,6 @@ class HoldRenewer {
         this.validation = validation;
         this.contracts = contracts;
         this.ledgerQueries = ledgerQueries;
-
         this.placeKeeper = placeKeeper;
     }
 
