@@ -305,7 +305,7 @@ class LinkedNumbersBrowserTests {
 
         browser.findElement(By.cssSelector("#process-again ~ form button")).click();
 
-        Browsers.awaitText(browser, "main", "“Delivered from” must be before “Delivered until”.");
+        Browsers.awaitText(browser, "main", "The period ends before it begins.");
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.eventreceipts.core.rejection.RejectionQueries;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.SubscriptionChanged;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
+import dev.eventreceipts.operations.search.RejectionFilter;
 import dev.eventreceipts.outbound.outbox.PauseService.ResumingInOrder;
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.database.DatabaseClock;
@@ -12,6 +13,7 @@ import dev.eventreceipts.support.job.JobRequest;
 import dev.eventreceipts.support.job.JobService;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
+import dev.eventreceipts.support.web.Times;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -106,15 +108,16 @@ public class ReplayService {
         contracts.reload();
         EventFilter filter = selection.events();
         if (filter == null) {
-            String consumer = Objects.requireNonNull(selection.rejections()).consumer();
+            RejectionFilter rejections = Objects.requireNonNull(selection.rejections());
+            Times.checkPeriod(rejections.from(), rejections.to());
+            String consumer = rejections.consumer();
             ProblemType.INVALID_PARAMETER.throwIf(
                     StringUtils.hasLength(consumer)
                             && contracts.history(consumer).revisions().isEmpty(),
                     "There is no consumer with this id.");
             return ReplayPreview.ofRejections(rejectionQueries.count(selection.openRejections()));
         }
-        ProblemType.INVALID_PARAMETER.throwIf(
-                filter.isReversed(), "The period ends before it begins. Swap the two times.");
+        Times.checkPeriod(filter.from(), filter.to());
         contracts.problem().ifPresent(problem -> {
             throw new ProblemException(
                     ProblemType.INVALID_CONTRACT,

@@ -100,10 +100,6 @@ public record Selection(
                     && !end().time().isBefore(last);
         }
 
-        boolean isReversed() {
-            return from != null && to != null && to.isBefore(from);
-        }
-
         Position start() {
             return Position.BEGINNING.notBefore(from).before(end().time());
         }

@@ -60,7 +60,7 @@ public class OperatorTextValidator extends RequestBodyAdviceAdapter {
      * Checks the query and the form of a request.
      *
      * @return the values of each parameter
-     * @throws ProblemException with 400 if a value is not allowed
+     * @throws ProblemException with 400 if a value is not allowed, or a period ends before it begins
      */
     public static Map<String, String[]> checkParameters(HttpServletRequest request) {
         Map<String, String[]> parameters;
@@ -76,6 +76,7 @@ public class OperatorTextValidator extends RequestBodyAdviceAdapter {
                 check(name, value);
             }
         });
+        Times.checkPeriods(parameters);
         return parameters;
     }
 
