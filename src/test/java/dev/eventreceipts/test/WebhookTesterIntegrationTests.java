@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatException;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.stripe.Stripe;
 import com.stripe.model.checkout.Session;
@@ -389,6 +390,31 @@ class WebhookTesterIntegrationTests {
         assertThat(webhooks.send("twilio", "SmsStatus=sent&Body=K%C3%A4se")).isDeliveredTo("catch-all");
         assertThat(webhooks.send("acme", json)).isDeliveredTo("catch-all");
         assertThat(webhooks.send("pubsub", json)).isDeliveredTo("catch-all");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"with-token", "with-jwt", "with-public-key"})
+    void cloudEventIsSentAsJsonText(String producer) {
+        String json = """
+                {"specversion": "1.0", "id": "%s", "source": "urn:shop", "type": "order.placed", "subject": "Käse",
+                 "data": {"schemaVersion": 1, "orderId": "1"}}""".formatted(id);
+
+        assertThat(webhooks.send(producer, json)).isDeliveredTo("ship");
+    }
+
+    @Test
+    void dataOfACloudEventNeedsItsAttributesAsHeaders() {
+        String data = "{\"schemaVersion\": 1, \"orderId\": \"1\"}";
+
+        assertThatThrownBy(() -> assertThat(webhooks.send("with-token", data)).isDeliveredTo("ship"))
+                .hasMessageContaining("must be the whole CloudEvent");
+        assertThat(webhooks.from("with-token")
+                        .header("ce-specversion", "1.0")
+                        .header("ce-id", id)
+                        .header("ce-source", "urn:shop")
+                        .header("ce-type", "order.placed")
+                        .send(data))
+                .isDeliveredTo("ship");
     }
 
     @ParameterizedTest
