@@ -119,7 +119,7 @@ class LookupIntegrationTests {
     @CsvSource({
         "/receipts/{id}, 1",
         "/receipts?" + BY_EVENT + ", 1",
-        "/receipts?subject=order-7, 2",
+        "/receipts?subject=order-7, 1",
         "/receipts, 1",
         "/receipts?limit=200&from=2020-01-01T00:00:00Z, 1"
     })

@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.ledger;
 
+import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.query.Search;
 import dev.eventreceipts.support.query.SearchRepository;
@@ -39,6 +40,27 @@ public interface ReceiptRepository
     /** A receipt with its event and that event's data. */
     @EntityGraph(attributePaths = {"event", "event.content"})
     Optional<StoredReceipt> findById(UUID id);
+
+    /** Up to 51 receipts of one event. The subqueries hide their range of ids, so that PostgreSQL reuses its plan. */
+    default List<ReceiptRow> findBySourceAndId(String source, String id) {
+        return select(
+                ReceiptRow.class, ReceiptRow.SELECT + """
+                where r.id between (select cast(?1 as java.util.UUID)) and (select cast(?2 as java.util.UUID))
+                    and e.source = ?3 and e.eventId = ?4
+                order by r.id limit 51""", Ids.lowest(source, id), Ids.highest(source, id), source, id);
+    }
+
+    /** Up to 51 receipts of one subject. PostgreSQL has an index for the first condition, and H2 for the second. */
+    default List<ReceiptRow> findBySubject(String subject) {
+        return select(ReceiptRow.class, ReceiptRow.SELECT + """
+                where left(e.subject, 200) = left(?1, 200) and e.subject = ?1
+                order by e.subject limit 51""", subject);
+    }
+
+    /** The newest 51 receipts. */
+    default List<ReceiptRow> findNewest() {
+        return select(ReceiptRow.class, ReceiptRow.SELECT + "order by r.recordedAt desc, r.id desc limit 51");
+    }
 
     /** All receipts, by the time of their recording. */
     default Search<StoredReceipt> search() {

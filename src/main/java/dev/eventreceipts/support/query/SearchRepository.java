@@ -19,6 +19,12 @@ public interface SearchRepository<T> extends JpaSpecificationExecutor<T> {
      */
     List<RowQuery.Row> findRows(RowQuery<T> query, boolean keepsTranslation);
 
+    /**
+     * Runs a JPQL query with numbered parameters. It is parsed at its first use, whereas Spring Data would parse a
+     * {@code @Query} at the startup of every application. {@link SearchRepositoryBase} implements this method.
+     */
+    <R> List<R> select(Class<R> type, String jpql, Object... values);
+
     /** Runs queries in a read-only transaction, where the database plans each of them for its parameters' values. */
     @Transactional(readOnly = true)
     default <R> R withCustomPlans(Supplier<R> queries) {

@@ -206,8 +206,8 @@ class StoredFormatTests {
     @Test
     void checksumsOfMigrationsAreUnchanged() {
         pin(checksums("migration"), "[842450043, -2015187214, -291883037]");
-        pin(checksums("postgresql"), "[-925131425, -539363254]");
-        pin(checksums("h2"), "[-2082670334, 2038813183]");
+        pin(checksums("postgresql"), "[-925131425, -539363254, 1716926714]");
+        pin(checksums("h2"), "[-2082670334, 2038813183, 467815190]");
     }
 
     private void pin(@Nullable Object actual, String expected) {
