@@ -5,6 +5,7 @@ import dev.eventreceipts.inbound.delivery.WebhookPaths;
 import dev.eventreceipts.support.security.ApplicationLogin;
 import dev.eventreceipts.support.security.SessionFilter;
 import dev.eventreceipts.support.web.BodyLimit;
+import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.MalformedUrlHandler;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
@@ -140,6 +141,7 @@ public final class RequestRouter {
     /** Answers a request for one of the receiver's URLs, or the error dispatch of any request. */
     public void answer(HttpServletRequest request, ServletResponse response) throws IOException, ServletException {
         request.setCharacterEncoding(StandardCharsets.UTF_8); // Spring MVC fails on an unknown charset
+        request.setAttribute(Links.RECEIVER_PATH, path);
         HttpServletRequest below = below(request);
         if (needsOperator(below)) {
             (applicationLogin.appliesTo(below) ? securityOfHost : security)

@@ -13,7 +13,6 @@ import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.query.Position;
 import dev.eventreceipts.support.web.ConcurrencyLimit;
-import dev.eventreceipts.support.web.ProblemType;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,7 +27,6 @@ import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -85,8 +83,7 @@ class EventPages {
             Model model) {
         ReceiptFilter filter = eventSearch.strip(entered, enteredDetails.overriddenBy(entered));
         ConsoleFilter details = enteredDetails.overriddenBy(filter);
-        ReceiptFilter inPeriod = eventSearch.resolveProducer(
-                period == null ? filter : filter.between(findStart(period, filter.from()), filter.to()));
+        ReceiptFilter inPeriod = eventSearch.resolveProducer(filter.withinLast(period, clock.instant()));
         var listing = new Listing<>(COLUMNS, page -> eventSearch.find(inPeriod, details, page));
         int before = Objects.requireNonNullElse(shown, 0);
         int missing = paging.size() - Math.floorMod(before, paging.size());
@@ -170,13 +167,6 @@ class EventPages {
         }
     }
 
-    private Instant findStart(String period, @Nullable Instant from) {
-        ProblemType.INVALID_PARAMETER.throwIf(
-                !period.matches("\\d{1,4}[mhd]"), "period must be a number of minutes, hours or days, such as 24h.");
-        Instant start = clock.instant().minus(DurationStyle.SIMPLE.parse(period));
-        return from != null && from.isAfter(start) ? from : start;
-    }
-
     /**
      * Returns suggestions for the type filter: the most frequent event types of the last month or two, each also as a
      * prefix such as {@code invoice.*}.
@@ -253,6 +243,7 @@ class EventPages {
         parameters.put("subject", filter.subject());
         parameters.put("from", filter.from());
         parameters.put("to", filter.to());
+        parameters.put("seenFrom", filter.seenFrom());
         parameters.put(
                 "lacks",
                 Stream.of("consumer", "producer", "type", "schemaVersionName")

@@ -39,5 +39,9 @@ public enum Measure {
     POSTPONED_ATTEMPT,
 
     /** The milliseconds from the arrival of an event until its confirmation, summed over the delivered messages. */
-    DELAY
+    DELAY;
+
+    public boolean isOfConsumer() {
+        return compareTo(ACCEPTED_BY_CONSUMER) >= 0;
+    }
 }

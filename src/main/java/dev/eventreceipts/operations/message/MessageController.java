@@ -4,7 +4,9 @@ import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.message.DecisionService.Command;
 import dev.eventreceipts.outbound.outbox.Decision;
+import dev.eventreceipts.outbound.outbox.MessageQueries;
 import dev.eventreceipts.outbound.outbox.MessageRepository;
+import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.outbound.outbox.MessageView;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.PauseService;
@@ -12,6 +14,7 @@ import dev.eventreceipts.support.job.Job;
 import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.security.CurrentOperator;
+import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Operation;
@@ -22,6 +25,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
@@ -38,6 +42,7 @@ class MessageController {
 
     private final MessageRepository messages;
     private final MessageSearch messageSearch;
+    private final MessageQueries messageQueries;
     private final DecisionService decisions;
     private final ContractRegistry contracts;
     private final BacklogService backlogs;
@@ -46,12 +51,14 @@ class MessageController {
     MessageController(
             MessageRepository messages,
             MessageSearch messageSearch,
+            MessageQueries messageQueries,
             DecisionService decisions,
             ContractRegistry contracts,
             BacklogService backlogs,
             PauseService pauses) {
         this.messages = messages;
         this.messageSearch = messageSearch;
+        this.messageQueries = messageQueries;
         this.decisions = decisions;
         this.contracts = contracts;
         this.backlogs = backlogs;
@@ -116,7 +123,19 @@ class MessageController {
     @GetMapping("/messages/{id}")
     @Operation(summary = "A message, its attempts, and the error of the newest one")
     MessageView getMessage(@PathVariable UUID id) {
-        return find(id).view();
+        OutboxMessage message = find(id);
+        boolean mayWait = message.state() == MessageState.WAITING || message.state() == MessageState.PENDING;
+        return message.view(mayWait ? findAwaited(id).map(Links::to).orElse(null) : null);
+    }
+
+    private Optional<String> findAwaited(UUID id) {
+        return messageQueries
+                .findHolder(id)
+                .map(rejection -> "/rejections/" + rejection)
+                .or(() -> messageQueries
+                        .findHead(id)
+                        .or(() -> messageQueries.findBlocker(id))
+                        .map(head -> "/messages/" + head));
     }
 
     private OutboxMessage find(UUID id) {

@@ -3,21 +3,26 @@ package dev.eventreceipts.operations.search;
 import dev.eventreceipts.support.web.ProblemType;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The filters that the console's list of events has besides those of a {@link ReceiptFilter}. With them, the link of a
- * number selects the events that the number counts.
+ * The filters that the list of events has besides those of a {@link ReceiptFilter}. With them, the link of a number in
+ * the console selects the events that the number counts.
  *
- * @param reason as in {@link RejectionFilter}, like {@code resolution}
- * @param lacks the attributes that a rejection must not have, separated by commas: {@code consumer}, {@code producer},
- *     {@code type} or {@code version}. An empty parameter cannot say that, because a form sends its empty fields
- * @param accepted {@code by-consumer} for all receipts, or {@code on-arrival} for those of {@link AcceptedOnArrival}
- * @param activity the id of the audit entry of a bulk action
- * @param closedFrom with {@code closedTo}, when a rejection was resolved or dismissed
+ * @param reason only the rejections with this reason
+ * @param resolution only the rejections that are {@code open}, {@code resolved} or {@code dismissed}
+ * @param lacks only the rejections without these attributes, separated by commas: {@code consumer}, {@code producer},
+ *     {@code type} or {@code version}
+ * @param accepted {@code by-consumer} for all receipts, or {@code on-arrival} for one receipt of each event that was
+ *     accepted when it arrived
+ * @param activity the id of the audit entry of a bulk action, whose events are listed
+ * @param closedFrom resolved or dismissed at this time or later
+ * @param closedTo resolved or dismissed before this time
+ * @param seenFrom only the rejections that were last seen at this time or later
  */
 public record ConsoleFilter(
         @Nullable String reason,
@@ -26,9 +31,10 @@ public record ConsoleFilter(
         @Nullable String accepted,
         @Nullable UUID activity,
         @Nullable Instant closedFrom,
-        @Nullable Instant closedTo) {
+        @Nullable Instant closedTo,
+        @Nullable Instant seenFrom) {
 
-    public static final ConsoleFilter NONE = new ConsoleFilter(null, null, null, null, null, null, null);
+    public static final ConsoleFilter NONE = new ConsoleFilter(null, null, null, null, null, null, null, null);
 
     void validate() {
         ProblemType.INVALID_PARAMETER.throwIf(
@@ -56,11 +62,19 @@ public record ConsoleFilter(
                 })
                 .collect(Collectors.joining(","));
         return new ConsoleFilter(
-                reason, resolution, remaining.isEmpty() ? null : remaining, accepted, activity, closedFrom, closedTo);
+                reason,
+                resolution,
+                remaining.isEmpty() ? null : remaining,
+                accepted,
+                activity,
+                closedFrom,
+                closedTo,
+                seenFrom);
     }
 
     boolean selectsOnlyRejections() {
-        return reason != null || resolution != null || lacks != null || closedFrom != null || closedTo != null;
+        return Stream.of(reason, resolution, lacks, closedFrom, closedTo, seenFrom)
+                .anyMatch(Objects::nonNull);
     }
 
     boolean selectsAcceptedOnArrival() {

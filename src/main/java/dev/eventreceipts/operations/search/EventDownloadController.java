@@ -1,16 +1,29 @@
 package dev.eventreceipts.operations.search;
 
+import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
+import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.Header;
+import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.cloudevent.WebhookContext;
 import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.ledger.RecordedEvent;
+import dev.eventreceipts.core.producer.ProducerRegistry;
+import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.rejection.RejectionRepository;
+import dev.eventreceipts.inbound.delivery.ValidationService;
+import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.media.Content;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpHeaders;
@@ -21,7 +34,10 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Returns recorded events as CloudEvents, so that operators can save their data and developers can send them again. */
+/**
+ * Returns recorded and rejected events as files, so that operators can save their data and developers can send them
+ * again.
+ */
 @RestController
 class EventDownloadController {
 
@@ -29,38 +45,168 @@ class EventDownloadController {
     private static final int MAX_HEADER_BYTES = 4_096;
 
     private final ReceiptRepository receipts;
+    private final RejectionRepository rejections;
+    private final ValidationService validation;
+    private final ProducerRegistry producers;
 
-    EventDownloadController(ReceiptRepository receipts) {
+    EventDownloadController(
+            ReceiptRepository receipts,
+            RejectionRepository rejections,
+            ValidationService validation,
+            ProducerRegistry producers) {
         this.receipts = receipts;
+        this.rejections = rejections;
+        this.validation = validation;
+        this.producers = producers;
     }
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @ApiResponse(
+            responseCode = "200",
+            description = "OK",
+            content = @Content(mediaType = MediaType.ALL_VALUE, schema = @Schema(type = "string", format = "binary")))
+    private @interface ReturnsFile {}
 
     /**
      * Downloads a receipt's event in binary mode. The attributes are {@code ce-} headers, and the body is the data
      * exactly as received. The event comes in structured mode instead if binary mode cannot carry its media type, or if
      * its headers would exceed 4 KB. If the data has expired or was erased, the response is 410.
      */
-    @ApiResponse(
-            responseCode = "200",
-            description = "OK",
-            content = @Content(mediaType = MediaType.ALL_VALUE, schema = @Schema(type = "string", format = "binary")))
+    @ReturnsFile
     @GetMapping("/receipts/{id}/event")
     ResponseEntity<Object> downloadEvent(@PathVariable UUID id) {
-        RecordedEvent recorded = receipts.findById(id)
+        ValidEvent event = loadRecorded(id).toValidEvent();
+        if (!fitsBinaryMode(event)) {
+            return toJsonFile(id, event);
+        }
+        return attachment(id + (event.json().isMissingNode() ? ".bin" : ".json"))
+                .contentType(MediaType.APPLICATION_OCTET_STREAM) // The event's own media type replaces this one.
+                .body(CloudEventWriter.toHttpEvent(event));
+    }
+
+    /** Downloads a receipt's event in structured mode, which a test can pass to {@code WebhookTester.send}. */
+    @ReturnsFile
+    @GetMapping("/receipts/{id}/cloudevent")
+    ResponseEntity<Object> downloadRecordedAsJson(@PathVariable UUID id) {
+        return toJsonFile(id, loadRecorded(id).toValidEvent());
+    }
+
+    /**
+     * Downloads a rejected event in structured mode, which a test can pass to {@code WebhookTester.send}. If the input
+     * is not a valid event, the response is 409.
+     */
+    @ReturnsFile
+    @GetMapping("/rejections/{id}/cloudevent")
+    ResponseEntity<Object> downloadRejectedAsJson(@PathVariable UUID id) {
+        Rejection rejection = loadRejection(id);
+        return toJsonFile(
+                id,
+                findEvent(rejection)
+                        .orElseThrow(() -> new ProblemException(
+                                ProblemType.DOWNLOAD_NOT_POSSIBLE,
+                                "The input is not one valid CloudEvent. " + adviseInput(rejection))));
+    }
+
+    /**
+     * Downloads a file for {@code curl -K}, which posts a receipt's event to a receiver on the same machine. The
+     * response is 409 for a provider's webhook, and for an event with a NUL byte or more than 100 KB.
+     */
+    @ReturnsFile
+    @GetMapping("/receipts/{id}/curl")
+    ResponseEntity<Object> downloadRecordedForCurl(@PathVariable UUID id) {
+        RecordedEvent recorded = loadRecorded(id);
+        refuseIfWebhook(producers.isProvider(recorded.producer()));
+        return toCurlFile(id, toRequest(recorded.toValidEvent()), adviseJson("/receipts/" + id));
+    }
+
+    /**
+     * Downloads a file for {@code curl -K}, which posts a rejection's headers and body, byte for byte, to a receiver on
+     * the same machine. The response is 409 for a provider's webhook, and for an input with a NUL byte or more than 100
+     * KB.
+     */
+    @ReturnsFile
+    @GetMapping("/rejections/{id}/curl")
+    ResponseEntity<Object> downloadRejectedForCurl(@PathVariable UUID id) {
+        Rejection rejection = loadRejection(id);
+        Delivery input = rejection.delivery();
+        refuseIfWebhook(
+                producers.isProvider(input.producer()) || !input.webhook().equals(WebhookContext.NONE));
+        String alternative = rejection.isValidEvent() ? adviseJson("/rejections/" + id) : adviseInput(rejection);
+        return toCurlFile(id, withRecordKey(input, rejection), alternative);
+    }
+
+    private RecordedEvent loadRecorded(UUID receipt) {
+        RecordedEvent recorded = receipts.findById(receipt)
                 .orElseThrow(() -> ProblemException.notFound("receipt"))
                 .event();
         ProblemType.DATA_REMOVED.throwIf(
                 recorded.dataRemoved(),
                 "Retention or an erasure has removed this event's data. Only its receipt remains.");
-        ValidEvent event = recorded.toValidEvent();
-        List<Header> headers = CloudEventWriter.toBinaryDelivery(event).headers();
-        if (!fitsBinaryMode(event.datacontenttype()) || sizeOf(headers) > MAX_HEADER_BYTES) {
-            return attachment(id + ".json")
-                    .contentType(MediaType.valueOf(CloudEventWriter.MEDIA_TYPE))
-                    .body(CloudEventWriter.toReadableDelivery(event, null).body());
+        return recorded;
+    }
+
+    private Rejection loadRejection(UUID id) {
+        return rejections.findById(id).orElseThrow(() -> ProblemException.notFound("rejection"));
+    }
+
+    private Optional<ValidEvent> findEvent(Rejection rejection) {
+        List<ReadResult.Item> events = validation.validate(rejection).events();
+        return events.size() == 1 ? Optional.of(events.getFirst().event()) : Optional.empty();
+    }
+
+    /** Lets the key of a Kafka record arrive over HTTP, as the attribute that the receiver has made of it. */
+    private Delivery withRecordKey(Delivery input, Rejection rejection) {
+        String key = ValidEvent.toPartitionKey(input.recordKey());
+        String name = "ce-" + ValidEvent.PARTITION_KEY;
+        if (key == null || !input.headers(name).isEmpty()) {
+            return input;
         }
-        return attachment(id + (event.json().isMissingNode() ? ".bin" : ".json"))
-                .contentType(MediaType.APPLICATION_OCTET_STREAM) // The event's own media type replaces this one.
-                .body(CloudEventWriter.toHttpEvent(event));
+        if (input.headers("Content-Type").stream().anyMatch(CloudEventReader::isEventFormat)) {
+            // A receiver ignores that header in structured mode.
+            return findEvent(rejection)
+                    .filter(event -> key.equals(event.attribute(ValidEvent.PARTITION_KEY)))
+                    .map(EventDownloadController::toRequest)
+                    .orElse(input);
+        }
+        List<Header> headers = new ArrayList<>(input.headers());
+        headers.add(new Header(name, Header.encodeValue(key)));
+        return new Delivery(null, headers, input.body());
+    }
+
+    private static void refuseIfWebhook(boolean isWebhook) {
+        ProblemType.DOWNLOAD_NOT_POSSIBLE.throwIf(
+                isWebhook,
+                "A provider's webhook needs a signature, which is not stored. Choose Copy payload on its page in the console,"
+                        + " and pass that text to WebhookTester.send in a test, which signs it.");
+    }
+
+    private static String adviseJson(String path) {
+        return "Save the response to GET %s/cloudevent as event.json, and post it with curl -H 'Content-Type: %s' --data-binary @event.json."
+                .formatted(Links.to(path), CloudEventWriter.MEDIA_TYPE);
+    }
+
+    private static String adviseInput(Rejection rejection) {
+        return "GET %s has its headers, and its body as text or in Base64. Save that body, and post it with curl --data-binary @body."
+                .formatted(rejection.href());
+    }
+
+    private static Delivery toRequest(ValidEvent event) {
+        return fitsBinaryMode(event)
+                ? CloudEventWriter.toBinaryDelivery(event)
+                : CloudEventWriter.toReadableDelivery(event, null);
+    }
+
+    private static ResponseEntity<Object> toJsonFile(UUID id, ValidEvent event) {
+        return attachment(id + ".json")
+                .contentType(MediaType.valueOf(CloudEventWriter.MEDIA_TYPE))
+                .body(CloudEventWriter.toReadableDelivery(event, null).body());
+    }
+
+    private static ResponseEntity<Object> toCurlFile(UUID id, Delivery request, String alternative) {
+        String name = id + ".curl";
+        return attachment(name)
+                .contentType(MediaType.APPLICATION_OCTET_STREAM)
+                .body(CurlFile.write(name, Links.withoutProxy("/events"), request, alternative));
     }
 
     /**
@@ -72,6 +218,11 @@ class EventDownloadController {
                 .header(HttpHeaders.CONTENT_DISPOSITION, "attachment; filename=" + fileName)
                 .header("X-Content-Type-Options", "nosniff")
                 .header("Content-Security-Policy", "sandbox; default-src 'none'");
+    }
+
+    private static boolean fitsBinaryMode(ValidEvent event) {
+        return fitsBinaryMode(event.datacontenttype())
+                && sizeOf(CloudEventWriter.toBinaryDelivery(event).headers()) <= MAX_HEADER_BYTES;
     }
 
     private static boolean fitsBinaryMode(@Nullable String mediaType) {

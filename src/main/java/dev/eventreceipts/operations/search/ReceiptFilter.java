@@ -7,6 +7,7 @@ import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.support.query.Conditions;
 import dev.eventreceipts.support.query.TextFilter;
+import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.persistence.criteria.Expression;
 import jakarta.persistence.criteria.Path;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.convert.DurationStyle;
 import org.springframework.data.jpa.domain.Specification;
 import tools.jackson.databind.node.StringNode;
 
@@ -102,6 +104,17 @@ public record ReceiptFilter(
 
     public ReceiptFilter between(@Nullable Instant from, @Nullable Instant to) {
         return copy(id, subject, from, to);
+    }
+
+    /** @param period such as {@code 24h}; null for no further limit */
+    public ReceiptFilter withinLast(@Nullable String period, Instant now) {
+        if (period == null) {
+            return this;
+        }
+        ProblemType.INVALID_PARAMETER.throwIf(
+                !period.matches("\\d{1,4}[mhd]"), "period must be a number of minutes, hours or days, such as 24h.");
+        Instant start = now.minus(DurationStyle.SIMPLE.parse(period));
+        return from != null && from.isAfter(start) ? this : between(start, to);
     }
 
     static ReceiptFilter ofProducer(String producer) {
@@ -207,7 +220,8 @@ public record ReceiptFilter(
                 subject,
                 details.valueOf("version", Objects.toString(schemaVersion, schemaVersionName)),
                 from,
-                to);
+                to,
+                details.seenFrom());
     }
 
     /**

@@ -27,6 +27,7 @@ import org.springframework.data.jpa.domain.Specification;
  * @param schemaVersion the schema version that the event names
  * @param from first seen at this time or later
  * @param to first seen before this time
+ * @param seenFrom last seen at this time or later, however old the rejection is
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RejectionFilter(
@@ -45,19 +46,44 @@ public record RejectionFilter(
         @Nullable String subject,
         @Nullable String schemaVersion,
         @Nullable Instant from,
-        @Nullable Instant to) {
+        @Nullable Instant to,
+        @Nullable Instant seenFrom) {
 
     public static final RejectionFilter ALL =
-            new RejectionFilter(null, null, null, null, null, null, null, null, null, null, null, null);
+            new RejectionFilter(null, null, null, null, null, null, null, null, null, null, null, null, null);
 
     public RejectionFilter withId(String id) {
         return new RejectionFilter(
-                state, resolution, reason, consumer, producer, source, id, type, subject, schemaVersion, from, to);
+                state,
+                resolution,
+                reason,
+                consumer,
+                producer,
+                source,
+                id,
+                type,
+                subject,
+                schemaVersion,
+                from,
+                to,
+                seenFrom);
     }
 
     public RejectionFilter withTo(Instant to) {
         return new RejectionFilter(
-                state, resolution, reason, consumer, producer, source, id, type, subject, schemaVersion, from, to);
+                state,
+                resolution,
+                reason,
+                consumer,
+                producer,
+                source,
+                id,
+                type,
+                subject,
+                schemaVersion,
+                from,
+                to,
+                seenFrom);
     }
 
     /**
@@ -68,7 +94,19 @@ public record RejectionFilter(
             String reason, String consumer, String producer, @Nullable String type, String schemaVersion) {
         String onlyType = TextFilter.escape(type);
         return new RejectionFilter(
-                state, resolution, reason, consumer, producer, source, id, onlyType, subject, schemaVersion, from, to);
+                state,
+                resolution,
+                reason,
+                consumer,
+                producer,
+                source,
+                id,
+                onlyType,
+                subject,
+                schemaVersion,
+                from,
+                to,
+                seenFrom);
     }
 
     /** The only type that this filter matches; null if it has no type, or a prefix. */
@@ -80,7 +118,13 @@ public record RejectionFilter(
     public Specification<Rejection> openRejections() {
         return conditionsWithoutTimes()
                 .and(Conditions.between("firstSeenAt", from, to))
+                .and(isSeenAgain())
                 .and(Conditions.equal("resolution", Resolution.OPEN));
+    }
+
+    /** No index serves this condition. */
+    Specification<Rejection> isSeenAgain() {
+        return Conditions.between("lastSeenAt", seenFrom, null);
     }
 
     boolean isAboutFewEvents() {

@@ -37,8 +37,8 @@ public class RejectionSearch {
      * page may have a next page.
      */
     Page<Rejection> find(RejectionFilter filter, @Nullable SearchTerm term, Paging paging) {
-        return (term == null && filter.hasOnlyTimes() ? search(filter) : searchInSlices(filter, null, term))
-                .read(paging);
+        boolean isOneRange = term == null && filter.hasOnlyTimes() && filter.seenFrom() == null;
+        return (isOneRange ? search(filter) : searchInSlices(filter, null, term)).read(paging);
     }
 
     /**
@@ -51,6 +51,7 @@ public class RejectionSearch {
                 outcome == null ? List.of(Specification.unrestricted()) : outcome.rejections();
         Search<Rejection> search = search(filter)
                 .where(Specification.anyOf(ranges))
+                .where(filter.isSeenAgain())
                 .where(term == null ? Specification.unrestricted() : term.rejections());
         if (filter.isAboutFewEvents()) {
             return search;

@@ -1,5 +1,6 @@
 package dev.eventreceipts.support.web;
 
+import jakarta.servlet.http.HttpServletRequest;
 import java.nio.charset.StandardCharsets;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
@@ -7,6 +8,9 @@ import org.springframework.web.util.UriUtils;
 
 /** Links that a client can follow, also under a context path and behind a proxy that adds a prefix. */
 public final class Links {
+
+    /** The name of the attribute of a request that has the receiver's path after the application's context path. */
+    public static final String RECEIVER_PATH = Links.class.getName() + ".receiverPath";
 
     private Links() {}
 
@@ -19,6 +23,13 @@ public final class Links {
         return RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes attributes
                 ? attributes.getRequest().getContextPath() + path
                 : path;
+    }
+
+    /** Like {@link #to}, for a client that reaches the application directly. */
+    public static String withoutProxy(String path) {
+        HttpServletRequest request =
+                ((ServletRequestAttributes) RequestContextHolder.currentRequestAttributes()).getRequest();
+        return request.getServletContext().getContextPath() + request.getAttribute(RECEIVER_PATH) + path;
     }
 
     /** The URL of everything about one event. */

@@ -90,6 +90,8 @@ public enum ProblemType {
     NOT_FOUND(404, "Not found"),
     /** Ask the producer for the event. To keep data longer, raise {@code event-receipts.retention.data}. */
     DATA_REMOVED(410, "The event's data has expired or was erased"),
+    /** Get the event in the way that {@code detail} names. */
+    DOWNLOAD_NOT_POSSIBLE(409, "The event cannot be downloaded in this form"),
     /** Correct the parameter as {@code detail} says. */
     INVALID_PARAMETER(400, "A parameter is not valid"),
     /** Correct the contract as {@code detail} says. */

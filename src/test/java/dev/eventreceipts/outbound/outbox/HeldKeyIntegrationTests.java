@@ -17,6 +17,7 @@ import dev.eventreceipts.support.job.Job;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,6 +106,28 @@ class HeldKeyIntegrationTests {
             pause("resume");
 
             awaitEffects("1 2 3 4");
+        }
+
+        @Test
+        void waitingMessageLinksToTheRejectionAndThenToTheFailedMessage() {
+            Step rejected = sendUntilHeld();
+            String waiting = client.get("/messages?id=" + step(3, 1).id()).at("/items/0/href");
+            assertThat(client.get(waiting).at("/waitsFor"))
+                    .isEqualTo("/rejections/"
+                            + Parcels.findRejections(client, rejected).getFirst());
+
+            parcels.statuses.put(rejected.id(), CompletableFuture.completedFuture(422));
+            parcels.accept("1, 2", receiver);
+            decide(rejected, "replay");
+            String failed = client.get("/messages?id=" + rejected.id()).at("/items/0/href");
+            await().until(() -> client.get(failed).at("/outcome").equals("failed"));
+            assertThat(client.get(waiting).at("/waitsFor")).isEqualTo(failed);
+            assertThat(client.get(failed).find("/waitsFor")).isEmpty();
+
+            parcels.statuses.clear();
+            client.postJson(failed + "/retry", "{}");
+            awaitEffects("1 2 3");
+            assertThat(client.get(waiting).find("/waitsFor")).isEmpty();
         }
 
         @Test

@@ -356,6 +356,33 @@ class SecurityIntegrationTests {
         }
 
         @Test
+        void viewerReadsTimelineTrafficAndDownloadsButAProducerDoesNot() {
+            ReceiverClient shop = running.client().as("Bearer shop-token");
+            String receipt = deliver(
+                            event("urn:checkout:shop:1", ReceiverClient.newId()), "Authorization", "Bearer shop-token")
+                    .at("/receipts/0/href");
+            deliver(
+                    event("urn:checkout:shop:1", ReceiverClient.newId()).replace(ReceiverClient.TYPE, "unknown"),
+                    "Authorization",
+                    "Bearer shop-token");
+            String rejection = bob.get("/rejections?type=unknown").at("/items/0/href");
+
+            for (String path : List.of(
+                    "/timeline",
+                    "/traffic",
+                    receipt + "/curl",
+                    receipt + "/cloudevent",
+                    rejection + "/curl",
+                    rejection + "/cloudevent")) {
+                assertThat(bob.get(path).status()).as(path).isEqualTo(200);
+                assertThat(bob.get(path).text()).doesNotContain("shop-token");
+                assertThat(shop.get(path).status()).as(path).isEqualTo(401);
+            }
+            assertThat(bob.get("/traffic").items().findValuesAsString("producer"))
+                    .contains("shop");
+        }
+
+        @Test
         void roleDecidesWhetherAnOperatorMayMakeChanges() {
             assertThat(bob.get("/receipts").status()).isEqualTo(200);
             assertThat(post(bob, "/contracts/check", "id: x").line()).isEqualTo("400  invalid-contract");
