@@ -145,14 +145,11 @@ record EventPageModel(
     public Map<String, Map<String, String>> receiptValues() {
         Map<String, Map<String, String>> byConsumer = new TreeMap<>();
         for (StoredReceipt receipt : history.receipts()) {
-            JsonValues.parse(receipt.projection())
-                    .propertyStream()
-                    .limit(MAX_VALUES)
-                    .forEach(field -> byConsumer
-                            .computeIfAbsent(receipt.consumer(), _ -> new LinkedHashMap<>())
-                            .put(
-                                    field.getKey(),
-                                    StringUtils.truncate(field.getValue().toString(), 300)));
+            Map<String, String> values = JsonValues.previewMembers(receipt.projection(), MAX_VALUES);
+            values.replaceAll((_, json) -> StringUtils.truncate(json, 300));
+            if (!values.isEmpty()) {
+                byConsumer.put(receipt.consumer(), values);
+            }
         }
         return byConsumer;
     }

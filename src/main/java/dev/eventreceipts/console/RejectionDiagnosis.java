@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import org.springframework.util.StringUtils;
@@ -40,6 +41,11 @@ class RejectionDiagnosis {
         this.contracts = contracts;
         this.rejections = rejections;
         this.forecasts = forecasts;
+    }
+
+    /** See {@link ValidationService#parsingOnce}. */
+    <T> T parsingOnce(Rejection loaded, Supplier<T> work) {
+        return validation.parsingOnce(loaded.delivery(), work);
     }
 
     /** Finds why the rejection would stay open after a replay; empty if its cause is gone. */
@@ -68,7 +74,6 @@ class RejectionDiagnosis {
             default -> "";
         };
         String value = String.join(", ", input.headers(name.startsWith("content-") ? name : "ce-" + name));
-        JsonNode body = StrictJson.parse(input.body());
         if ((reason == Reason.INVALID_DATA_FIELD || reason == Reason.DATA_VIOLATES_SCHEMA)
                 && validation.validate(loaded) instanceof ReadResult.Valid valid) {
             ValidEvent event = valid.events().getFirst().event();
@@ -79,7 +84,7 @@ class RejectionDiagnosis {
             value = pointers.containsKey(name)
                     ? event.json().at(pointers.get(name)).toString()
                     : "";
-        } else if (value.isEmpty() && body != null) {
+        } else if (value.isEmpty() && !name.isEmpty() && StrictJson.parse(input.body()) instanceof JsonNode body) {
             JsonNode attribute = body.at(location).path(name);
             value = attribute.isString() ? attribute.stringValue() : attribute.toString();
         }

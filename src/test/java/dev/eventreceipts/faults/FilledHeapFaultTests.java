@@ -35,6 +35,8 @@ class FilledHeapFaultTests {
 
     private static final String DENSE = "[" + "{},".repeat(349_000) + "{}]";
 
+    private static final String OBJECTS = "[" + "{\"a\":1},".repeat(130_000) + "{}]";
+
     @TempDir
     Path directory;
 
@@ -50,6 +52,11 @@ class FilledHeapFaultTests {
                     contracts.resolve("c" + i + ".yaml"),
                     "{ id: c%s, types: [%s], reads: [{ field: t, type: string }] }"
                             .formatted(i, i == 0 ? "fifty, ten, one" : i < 10 ? "fifty, ten" : "fifty"));
+        }
+        for (int i = 0; i < 20; i++) {
+            Files.writeString(
+                    contracts.resolve("whole" + i + ".yaml"),
+                    "{ id: whole%s, types: [twenty], reads: [{ field: t, type: array }] }".formatted(i));
         }
         database = new Database(directory.resolve("postgres"));
         Map<String, String> environment = new HashMap<>(Database.environment(database.port()));
@@ -126,6 +133,50 @@ class FilledHeapFaultTests {
             assertThat(statuses.subList(0, 4)).as(page).containsOnly(200);
             assertThat(statuses.subList(4, 7)).isSubsetOf(200, 503).contains(200);
         }
+    }
+
+    @Test
+    void replaysAndPagesWithTheParameterExportTakeTurns() throws Exception {
+        start("256m", "default");
+        String page = "/console/receipts/" + send(1, "any", OBJECTS).at("/items/0/receipts/0/id");
+        String rejection = send(1, "one", OBJECTS).at("/items/0/rejection");
+
+        for (int round = 0; round < 4; round++) {
+            assertThat(together(
+                            9,
+                            thread -> thread < 4
+                                    ? send(1, "any", OBJECTS).status()
+                                    : thread < 7
+                                            ? get(page)
+                                            : client.postJson(rejection + "/replay", "{}")
+                                                    .status()))
+                    .isSubsetOf(200, 422, 503);
+            assertThat(together(
+                            9,
+                            thread -> thread < 4
+                                    ? send(1, "any", OBJECTS).status()
+                                    : get(thread < 7 ? page : page + "?export=csv")))
+                    .isSubsetOf(200, 503);
+        }
+        assertThat(client.postJson(rejection + "/replay", "{}").status()).isEqualTo(422);
+    }
+
+    @Test
+    void pageOfAnEventWithTwentyLargeProjectionsFitsBesideDeliveries() throws Exception {
+        start("256m", "default");
+        String id = send(1, "twenty", OBJECTS).at("/items/0/event/id");
+        String page = "/console/event?source=urn:s&id=" + id;
+
+        for (int round = 0; round < 4; round++) {
+            assertThat(together(
+                            3,
+                            thread -> thread == 0
+                                    ? query(page)
+                                    : send(1, "twenty", OBJECTS).status()))
+                    .startsWith(200)
+                    .isSubsetOf(200, 503);
+        }
+        assertThat(client.get(page).text()).contains("Values in the receipt of whole19", "The REST API has the rest.");
     }
 
     @Test

@@ -79,6 +79,12 @@ public class StoredReceipt {
         this.event = new RecordedEvent(row);
     }
 
+    /** Frees the adaptations and all but the beginning of the projection, for a page that shows many receipts. */
+    public void abridge() {
+        projection = projection.substring(0, Math.min(projection.length(), 20_000));
+        adaptations = null;
+    }
+
     /** The receipt as responses show it. The event must have been loaded with it. */
     @JsonValue
     public ReceiptView view() {

@@ -22,13 +22,12 @@ public class OpenRejectionTable {
     public static final int PAGE_SIZE = 500;
 
     private static final String RESOLVE = """
-            update event_receipts_rejection set resolution = 'resolved', closed_at = current_timestamp, receipts = ?,
-                holds = null
-            where id = ? and seen = ? and resolution = 'open'""";
+            update event_receipts_rejection set resolution = 'resolved', closed_at = current_timestamp, receipts = ?, %s
+            where id = ? and seen = ? and resolution = 'open'""".formatted(PlaceTable.RELEASE);
 
     private static final String DISMISS = """
-            update event_receipts_rejection set resolution = 'dismissed', closed_at = current_timestamp, holds = null
-            where id = ? and resolution = 'open'""";
+            update event_receipts_rejection set resolution = 'dismissed', closed_at = current_timestamp, %s
+            where id = ? and resolution = 'open'""".formatted(PlaceTable.RELEASE);
 
     /**
      * The time is a subquery, because Citus restricts how an update combines {@code current_timestamp} with columns.

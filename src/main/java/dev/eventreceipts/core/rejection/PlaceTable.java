@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -34,6 +35,21 @@ public class PlaceTable {
                 where h.holds = m.ordering_key and (h.resolution = 'open') is true
                     and (h.arrived_at, h.place) < (m.arrived_at, m.place)
                 order by h.holds, h.arrived_at, h.place limit 1)""";
+
+    /**
+     * A subquery for the first rejection of the event of the message {@code m} that has an earlier place and holds no
+     * key, for example because it was dismissed before the producer sent the event again. The ids of both begin alike.
+     */
+    public static final String EARLIER_REJECTION_SQL = """
+            (select r.id from event_receipts_rejection r
+                where r.id between cast(left(cast(m.receipt as varchar), 19) || '0000-000000000000' as uuid)
+                        and cast(left(cast(m.receipt as varchar), 19) || 'ffff-ffffffffffff' as uuid)
+                    and (r.consumer = m.consumer and r.holds is null and r.place is not null
+                        and (r.arrived_at, r.place) < (m.arrived_at, m.place)) is true
+                order by r.arrived_at, r.place limit 1)""";
+
+    /** The assignments that end a rejection's hold. They keep its key for {@link #findReleasedSince}. */
+    static final String RELEASE = "released = coalesce(holds, released), holds = null";
 
     /**
      * Only the delivery that has created the row has its {@code first_seen_at}, so a retry gives no place to a
@@ -175,17 +191,21 @@ public class PlaceTable {
     /** Removes the places and the holds of rejections, because a message of their event has taken the first of them. */
     public void giveUp(List<Place> places) {
         jdbc.update(
-                "update event_receipts_rejection set holds = null, place = null where id = any(?)",
+                "update event_receipts_rejection set " + RELEASE + ", place = null where id = any(?)",
                 SqlValues.ids(places.stream().map(Place::rejection).toList()));
     }
 
-    /** Whether one of the last 1,000 rejections that were closed since this time had a place with this consumer. */
-    public boolean wasClosedSince(String consumer, Instant time) {
+    /**
+     * Finds those of the ordering keys that one of the last 100,000 rejections that were closed since then has held.
+     */
+    public Set<UUID> findReleasedSince(Instant time, Set<UUID> keys) {
         String select = """
-                select 1 from (select consumer, arrived_at from event_receipts_rejection
-                    where closed_at > ? order by closed_at desc limit 1000) closed
-                where consumer = ? and arrived_at is not null limit 1""";
-        return !jdbc.queryForList(select, SqlValues.timestamp(time), consumer).isEmpty();
+                select distinct released from (select released from event_receipts_rejection
+                    where closed_at > ? order by closed_at desc limit 100000) closed
+                where released = any(?)""";
+        return keys.isEmpty()
+                ? Set.of()
+                : Set.copyOf(jdbc.query(select, SqlValues.ID, SqlValues.timestamp(time), SqlValues.ids(keys)));
     }
 
     private static Place toPlace(ResultSet row, int number) throws SQLException {

@@ -312,6 +312,6 @@ public class Rejection {
                 lastTriedAt,
                 lastTryReason,
                 href(),
-                Hibernate.isInitialized(input) ? RejectionView.Input.of(delivery()) : null);
+                Hibernate.isInitialized(input) ? RejectionView.Input.of(input.delivery()) : null);
     }
 }

@@ -4,7 +4,11 @@ import dev.eventreceipts.core.cloudevent.AttributeSyntax;
 import dev.eventreceipts.core.cloudevent.StrictJson;
 import java.math.BigDecimal;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import tools.jackson.core.JsonParser;
 import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -30,6 +34,28 @@ public final class JsonValues {
      */
     public static JsonNode parse(String json) {
         return MAPPER.readTree(json);
+    }
+
+    /**
+     * Returns the JSON texts of the first members of an object, by their names. If the object is cut off, the last
+     * entry says so.
+     */
+    public static Map<String, String> previewMembers(String json, int limit) {
+        Map<String, String> members = new LinkedHashMap<>();
+        try (JsonParser parser = MAPPER.createParser(json)) {
+            parser.nextToken();
+            while (members.size() < limit && parser.nextName() instanceof String name) {
+                parser.nextToken();
+                int start = (int) parser.currentTokenLocation().getCharOffset();
+                members.put(name, json.substring(start)); // stays if the value is cut off
+                parser.skipChildren().finishToken();
+                members.put(name, json.substring(start, (int)
+                        parser.currentLocation().getCharOffset()));
+            }
+        } catch (StreamReadException _) {
+            members.put("…", "The REST API has the rest.");
+        }
+        return members;
     }
 
     /**

@@ -13,6 +13,7 @@ import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.rejection.Rejection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.springframework.stereotype.Component;
 
 /**
@@ -30,6 +31,10 @@ import org.springframework.stereotype.Component;
  */
 @Component
 public class ValidationService {
+
+    private static final ScopedValue<Parsed> PARSED = ScopedValue.newInstance();
+
+    private record Parsed(Delivery input, ReadResult read) {}
 
     private final CloudEventReader reader;
     private final ProducerRegistry producers;
@@ -99,7 +104,17 @@ public class ValidationService {
     public ReadResult validate(Rejection rejection) {
         boolean keepsSource =
                 rejection.isValidEvent() && producers.find(rejection.producer()).isEmpty();
-        return keepsSource ? reader.read(rejection.delivery()) : validate(rejection.delivery());
+        Delivery input = rejection.delivery();
+        ReadResult read =
+                PARSED.isBound() && PARSED.get().input.hasSameInput(input) ? PARSED.get().read : reader.read(input);
+        return keepsSource ? read : checkSources(input, read);
+    }
+
+    /**
+     * Runs work that validates this input many times, also as the input of other rejections, and parses it only once.
+     */
+    public <T> T parsingOnce(Delivery input, Supplier<T> work) {
+        return ScopedValue.where(PARSED, new Parsed(input, reader.read(input))).call(work::get);
     }
 
     /**

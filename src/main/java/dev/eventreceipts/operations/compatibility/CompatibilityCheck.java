@@ -21,11 +21,14 @@ import dev.eventreceipts.core.revision.SubmittedContracts;
 import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.operations.compatibility.CompatibilityReport.Result;
+import dev.eventreceipts.support.host.Deadline;
 import dev.eventreceipts.support.query.Conditions;
 import dev.eventreceipts.support.query.Position;
 import dev.eventreceipts.support.query.Search;
 import dev.eventreceipts.support.query.TextFilter;
 import dev.eventreceipts.support.web.Links;
+import dev.eventreceipts.support.web.ProblemType;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
@@ -35,6 +38,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Limit;
 import org.springframework.data.jpa.domain.Specification;
@@ -48,6 +52,8 @@ class CompatibilityCheck {
 
     private static final Limit MAX_TYPES = Limit.of(1_000);
     private static final int MAX_REJECTIONS = 1_000;
+
+    private static final ScopedValue<Deadline> DEADLINE = ScopedValue.newInstance();
 
     private final ContractRegistry contracts;
     private final CloudEventReader reader;
@@ -75,6 +81,17 @@ class CompatibilityCheck {
         this.traffic = traffic;
         this.ledgerQueries = ledgerQueries;
         this.ledgerRetention = ledgerRetention;
+    }
+
+    /** Runs a check, and ends it with 413 before the first event after the time limit. Its client may have left. */
+    static CompatibilityReport within(Duration limit, Supplier<CompatibilityReport> check) {
+        return ScopedValue.where(DEADLINE, Deadline.after(limit)).call(check::get);
+    }
+
+    private static void requireTime() {
+        ProblemType.REQUEST_TOO_LARGE.throwIf(
+                DEADLINE.isBound() && DEADLINE.get().hasPassed(),
+                "The check has no result, because it did not end within a minute. Narrow it with the parameters from and type.");
     }
 
     /**
@@ -241,6 +258,7 @@ class CompatibilityCheck {
             List<UUID> some = ids.subList(start, Math.min(ids.size(), start + Search.PAYLOADS_MEASURED));
             Search<StoredReceipt> search = receipts.search().among(some).withPayloads("event.content");
             search.stream().filter(filter::matches).forEach(receipt -> {
+                requireTime();
                 RecordedEvent event = receipt.event();
                 if (event.dataRemoved()) {
                     comparison.markIncomplete();
@@ -269,6 +287,7 @@ class CompatibilityCheck {
                 rejections.search().where(solvable).where(ofRelevantTypes(comparison)).withPayloads("input").stream()
                         .iterator();
         for (int tried = 0; tried < MAX_REJECTIONS && newestFirst.hasNext(); tried++) {
+            requireTime();
             Rejection rejection = newestFirst.next();
             comparison.addRejected(reader.read(rejection.delivery()), rejection.producer(), rejection.href());
         }

@@ -18,6 +18,7 @@ import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.parameters.RequestBody;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
@@ -42,6 +43,7 @@ class CompatibilityController {
     private final ContractRegistry contracts;
     private final CompatibilityCheck check;
     private final Lock schemaLock = new ReentrantLock();
+    private final Duration timeLimit = Duration.ofMinutes(1);
 
     CompatibilityController(ContractRegistry contracts, CompatibilityCheck check) {
         this.contracts = contracts;
@@ -55,7 +57,8 @@ class CompatibilityController {
      * contract with schemas, it answers a further one with 503 and {@code Retry-After}. One check may have 200,000
      * values in contracts, 100,000 characters of patterns with a million instructions after repeats are expanded, 2 MB
      * of Avro schemas whose records times JSON values are at most 200 million, JSON Schemas that need half of the heap,
-     * and 256 KB in a line of YAML. A schema counts each time that it is used. Beyond that, the answer is 413.
+     * and 256 KB in a line of YAML. A schema counts each time that it is used. A check may take one minute. Beyond
+     * that, the answer is 413.
      *
      * @param failOnBreaking whether a breaking contract is an error (409), so that a pipeline can stop
      * @param allowRemoval the ids of the consumers whose contract file, listener or {@code deliver-to} may be deleted,
@@ -80,7 +83,9 @@ class CompatibilityController {
         Set<String> removable = StringUtils.commaDelimitedListToSet(allowRemoval);
         CompatibilityReport report;
         try {
-            report = isZip(bytes) ? checkArchive(bytes, filter, removable) : checkFile(bytes, filter, removable);
+            report = CompatibilityCheck.within(
+                    timeLimit,
+                    () -> isZip(bytes) ? checkArchive(bytes, filter, removable) : checkFile(bytes, filter, removable));
         } catch (InvalidContractException e) {
             String advice = mayHaveLostLineBreaks(request, bytes)
                     ? "The request body has no line breaks, which curl -d removes. " + CURL_ADVICE + " As it was sent: "

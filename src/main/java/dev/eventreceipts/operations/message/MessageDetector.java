@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -210,11 +212,16 @@ class MessageDetector implements IncidentDetector {
     private Optional<Overdue> findOldestOverdue(Symptoms symptoms, boolean isFailing) {
         Instant before = symptoms.now().minus(OVERDUE);
         List<Overdue> found = messageQueries.findOverdue(symptoms.consumer(), before);
-        boolean isCatchingUp = !found.isEmpty() && places.wasClosedSince(symptoms.consumer(), before);
-        Stream<Overdue> overdue = found.stream().filter(message -> !(isCatchingUp && message.isWaiting()));
+        Set<UUID> catchingUp = places.findReleasedSince(
+                before,
+                found.stream()
+                        .flatMap(message -> Stream.ofNullable(message.waitsInKey()))
+                        .collect(Collectors.toSet()));
+        Stream<Overdue> overdue = found.stream()
+                .filter(message -> message.waitsInKey() == null || !catchingUp.contains(message.waitsInKey()));
         Stream<Overdue> postponed = symptoms.postponed().stream()
                 .filter(cause -> cause.since().plus(patienceWith(cause)).isBefore(symptoms.now()))
-                .map(cause -> new Overdue(cause.since(), false, false));
+                .map(cause -> new Overdue(cause.since(), null, false));
         return Stream.concat(overdue, postponed)
                 .filter(message -> !(isFailing && message.hasFailedHead()))
                 .min(Comparator.comparing(Overdue::since));

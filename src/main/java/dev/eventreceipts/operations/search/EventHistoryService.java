@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.springframework.stereotype.Service;
 
 /** Finds everything about one event. */
@@ -73,7 +74,12 @@ public class EventHistoryService {
      * @throws ProblemException with 404 if no such event was delivered
      */
     public History find(String source, String id) {
-        List<StoredReceipt> recorded = findReceipts(source, id);
+        return find(source, id, _ -> {});
+    }
+
+    /** @param onLoad is called for each receipt before further large ones are loaded */
+    public History find(String source, String id, Consumer<StoredReceipt> onLoad) {
+        List<StoredReceipt> recorded = findReceipts(source, id, onLoad);
         List<Rejection> rejected = findRejections(source, id);
         boolean isUnknown = recorded.isEmpty() && rejected.isEmpty();
         ProblemType.NOT_FOUND.throwIf(isUnknown, "No event with this source and id was delivered.");
@@ -102,7 +108,7 @@ public class EventHistoryService {
      * was recorded.
      */
     List<RecordedEvent> contents(String source, String id) {
-        return loadContents(findReceipts(source, id));
+        return loadContents(findReceipts(source, id, StoredReceipt::abridge));
     }
 
     private List<RecordedEvent> loadContents(List<StoredReceipt> newestFirst) {
@@ -115,24 +121,25 @@ public class EventHistoryService {
                 .toList();
     }
 
-    private List<StoredReceipt> findReceipts(String source, String id) {
-        return readNewest(receipts.search()
+    private List<StoredReceipt> findReceipts(String source, String id, Consumer<StoredReceipt> onLoad) {
+        Search<StoredReceipt> search = receipts.search()
                 .among(ledgerQueries.isOfEvents(List.of(Ids.lowest(source, id))))
-                .where(RecordedEvent.isAbout("event.", source, id))
-                .fetching("event"));
+                .where(RecordedEvent.isAbout("event.", source, id));
+        return readNewest(search.fetching("event"), onLoad);
     }
 
     private List<Rejection> findRejections(String source, String id) {
-        return readNewest(rejections.search().where(RecordedEvent.isAbout("", source, id)));
+        return readNewest(rejections.search().where(RecordedEvent.isAbout("", source, id)), _ -> {});
     }
 
-    private static <T> List<T> readNewest(Search<T> search) {
+    private static <T> List<T> readNewest(Search<T> search, Consumer<T> onLoad) {
         Page<T> page = search.read(Paging.first(MAX_ROWS));
         List<T> rows = new ArrayList<>(page.items());
+        rows.forEach(onLoad);
         for (int pages = 1; pages < MAX_PAGES && rows.size() < MAX_ROWS && page.next() != null; pages++) {
             ConcurrencyLimit.awaitTurn();
             page = search.read(new Paging(MAX_ROWS - rows.size(), page.next()));
-            rows.addAll(page.items());
+            page.items().forEach(onLoad.andThen(rows::add));
         }
         return rows;
     }

@@ -3,6 +3,7 @@ package dev.eventreceipts.operations.search;
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.security.CurrentOperator;
+import dev.eventreceipts.support.web.ConcurrencyLimit;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.util.stream.Collectors;
@@ -29,10 +30,14 @@ public class ExportAudit {
         this.database = database;
     }
 
-    /** Records the operator, the list and the filter of the current request. Call it before the first row is sent. */
+    /**
+     * Makes the current request an export, and records its operator, its list and its filter. Call it before the first
+     * row is sent.
+     */
     public Export record() {
         HttpServletRequest request =
                 ((ServletRequestAttributes) RequestContextHolder.currentRequestAttributes()).getRequest();
+        ConcurrencyLimit.beginExport(request);
         String list = request.getRequestURI().substring(request.getContextPath().length());
         String filter = request.getParameterMap().entrySet().stream()
                 .filter(parameter -> !parameter.getKey().equals("export") && !parameter.getValue()[0].isEmpty())

@@ -91,7 +91,8 @@ public class Sequencer {
      */
     private static final String FIND_CANDIDATES = """
             select receipt, ordering_key, state, order_mode, is_counted, version, arrived_at, place,
-                case when state = 'waiting' and order_mode = 'STRICT' then %2$s end as holder
+                case when state = 'waiting' and order_mode = 'STRICT' then %2$s end as holder,
+                case when state = 'waiting' and order_mode = 'STRICT' then %3$s end as earlier_rejection
             from unnest(array(select case searches.n
                 when 1 then (select receipt from event_receipts_outbox
                     where ordering_key = k.id and state = (select 'waiting') and version > :none
@@ -115,7 +116,8 @@ public class Sequencer {
      * head, but a change of the contract can move several into one key.
      */
     private static final String FIND_BLOCKERS = """
-            select receipt, ordering_key, state, order_mode, is_counted, version, arrived_at, place, null as holder
+            select receipt, ordering_key, state, order_mode, is_counted, version, arrived_at, place, null as holder,
+                cast(null as uuid) as earlier_rejection
             from unnest(array(select (select receipt from event_receipts_outbox
                     where ordering_key = k.id and state = states.name
                     order by ordering_key, state, version, arrived_at, place limit 1)
@@ -160,13 +162,24 @@ public class Sequencer {
     /** A message that asks for a check of its key; its id is null if a search for the key has found none. */
     private record Check(@Nullable UUID message, UUID key) {}
 
-    /** A message on which the choice of its key's next message depends. */
-    private record Candidate(UUID id, UUID key, boolean isWaiting, boolean isHeld, KeyPosition position) {}
+    /**
+     * A message on which the choice of its key's next message depends.
+     *
+     * @param earlierRejection see {@link PlaceTable#EARLIER_REJECTION_SQL}
+     */
+    private record Candidate(
+            UUID id,
+            UUID key,
+            boolean isWaiting,
+            boolean isHeld,
+            @Nullable UUID earlierRejection,
+            KeyPosition position) {}
 
     Sequencer(Database database, MessageUpdater updates, KeyRenewer keyRenewer, ContractRegistry contracts) {
         String foundMessages = database.dialect().tableForJoin("event_receipts_outbox", "receipt", "found.id");
         this.insertLockRow = database.dialect().insertKeySql("event_receipts_sequencer", "consumer");
-        this.findCandidates = FIND_CANDIDATES.formatted(foundMessages, PlaceTable.HOLDER_SQL);
+        this.findCandidates =
+                FIND_CANDIDATES.formatted(foundMessages, PlaceTable.HOLDER_SQL, PlaceTable.EARLIER_REJECTION_SQL);
         this.findBlockers = FIND_BLOCKERS.formatted(foundMessages);
         this.database = database;
         this.updates = updates;
@@ -286,6 +299,10 @@ public class Sequencer {
                 updates.keepCheck(pipeline, List.of(first.id));
                 continue;
             }
+            if (first.earlierRejection != null) { // In that place, the next check sees whether it was overtaken.
+                updates.takePlace(pipeline, first.id, first.earlierRejection);
+                continue;
+            }
             if (first.isHeld) {
                 held.add(first.id);
                 continue;
@@ -314,7 +331,7 @@ public class Sequencer {
             }
         }
         if (!held.isEmpty()) {
-            updates.checkLater(pipeline, held);
+            updates.markAsHeld(pipeline, held);
         }
         if (!blocking.isEmpty()) {
             updates.block(pipeline, blocking);
@@ -376,6 +393,7 @@ public class Sequencer {
                 row.getObject("ordering_key", UUID.class),
                 MessageState.parse(row.getString("state")) == MessageState.WAITING,
                 row.getObject("holder") != null,
+                row.getObject("earlier_rejection", UUID.class),
                 toPosition(row));
     }
 

@@ -65,7 +65,7 @@
  *       blocks its key.
  *   <li>If the target may still be working on the message, the check is delayed by the target's timeout.
  *   <li>If an erasure dismisses a message that is being sent, the check is delayed until the end of the lease.
- *   <li>While a rejection holds the key, its first message is checked again after some seconds.
+ *   <li>While a rejection holds the key, its first message has a check in a thousand years; see {@link HeldKeyWatcher}.
  * </ol>
  *
  * <h2>An example</h2>

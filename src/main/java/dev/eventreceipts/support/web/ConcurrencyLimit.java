@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.web.context.request.RequestAttributes;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerInterceptor;
-import org.springframework.web.servlet.HandlerMapping;
 
 /**
  * Limits operators' concurrent requests according to the {@link HeapBudget}, so that queries cannot use up the memory
@@ -55,7 +55,7 @@ public final class ConcurrencyLimit implements HandlerInterceptor {
 
     /**
      * Makes the current query one of the few that may need much memory, until it is answered. It does nothing for
-     * actions and exports, or outside an operator's request.
+     * exports, or outside an operator's request. An action calls it before its transaction, in which it must not wait.
      *
      * @throws ProblemException with 503 after the timeout
      */
@@ -63,6 +63,18 @@ public final class ConcurrencyLimit implements HandlerInterceptor {
         Permits permits = currentPermits();
         if (permits != null) {
             permits.acquireTurn();
+        }
+    }
+
+    /**
+     * Turns the current query into an export, which gives its permits back, and takes one for exports.
+     *
+     * @throws ProblemException with 503 if there is none
+     */
+    public static void beginExport(HttpServletRequest request) {
+        ((Permits) request.getAttribute(PERMITS)).exchangeForExport();
+        if (request.getAttribute(ON_EXPORT) instanceof Runnable callback) {
+            callback.run();
         }
     }
 
@@ -77,19 +89,11 @@ public final class ConcurrencyLimit implements HandlerInterceptor {
         if (!(handler instanceof HandlerMethod) || request.getMethod().equals("OPTIONS")) {
             return true;
         }
-        boolean isExport = isExport(request);
-        Permits permits = new Permits(!isExport && request.getMethod().equals("GET"));
-        if (isExport) {
-            permits.acquire(exports, Duration.ZERO, "Too many exports are running. Try again when one has ended.");
-            if (request.getAttribute(ON_EXPORT) instanceof Runnable callback) {
-                callback.run();
-            }
-        } else {
-            if (!request.isUserInRole("ROLE_ADMIN")) {
-                permits.acquire(queriesOfViewers, timeout, BUSY);
-            }
-            permits.acquire(queries, timeout, BUSY);
+        Permits permits = new Permits();
+        if (!request.isUserInRole("ROLE_ADMIN")) {
+            permits.acquire(queriesOfViewers, timeout, BUSY);
         }
+        permits.acquire(queries, timeout, BUSY);
         request.setAttribute(PERMITS, permits);
         return true;
     }
@@ -102,25 +106,19 @@ public final class ConcurrencyLimit implements HandlerInterceptor {
         }
     }
 
-    /** The export of events, or of one of the console's lists. */
-    private static boolean isExport(HttpServletRequest request) {
-        return !request.getMethod().equals("POST")
-                && ("/events.jsonl".equals(request.getAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE))
-                        || request.getParameter("export") != null);
-    }
-
     /** What one request holds. */
     private final class Permits {
 
         private final List<Semaphore> held = new ArrayList<>();
-        private final boolean takesTurns;
 
-        Permits(boolean takesTurns) {
-            this.takesTurns = takesTurns;
+        void exchangeForExport() {
+            release();
+            acquire(exports, Duration.ZERO, "Too many exports are running. Try again when one has ended.");
         }
 
         void acquireTurn() {
-            if (takesTurns && !held.contains(largeQueries)) {
+            boolean mayWait = !held.contains(exports) && !TransactionSynchronizationManager.isActualTransactionActive();
+            if (mayWait && !held.contains(largeQueries)) {
                 acquire(largeQueries, timeout, BUSY);
             }
         }

@@ -51,7 +51,10 @@ public enum ProblemType {
     REQUEST_TIMEOUT(408, "The request took too long to arrive"),
     /** Raise {@code event-receipts.max-event-size}, and send the event again. */
     EVENT_TOO_LARGE(413, "The event is too large"),
-    /** Keep the body of an operator's request below 256 KB, and a zip file of contracts below 4 MB. */
+    /**
+     * Keep the body of an operator's request below 256 KB, a zip file of contracts below 4 MB, and their check below a
+     * minute.
+     */
     REQUEST_TOO_LARGE(413, "The request is too large"),
     /** Send JSON, with one {@code Content-Type} header. */
     UNSUPPORTED_CONTENT_TYPE(415, "The media type is not supported"),

@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.fixtures.OnH2;
 import dev.eventreceipts.fixtures.OnPostgres;
+import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -19,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.test.context.TestPropertySource;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /** A producer has renamed a field in schema version 3, and a contract is to follow. */
 @Tag("slow")
@@ -169,6 +172,21 @@ class CompatibilityIntegrationTests {
             Response report = check("", "{ id: refunds, types: [com.example.refund.created] }");
 
             assertThat(report.at("/summary")).endsWith("its events are recorded and go nowhere.");
+        }
+
+        @Test
+        void checkThatRunsOutOfTimeHasNoVerdict(@ReceiverBean CompatibilityController controller) {
+            String contract = "{ id: new, types: ['*'], versions: [1, 2] }";
+            ReflectionTestUtils.setField(controller, "timeLimit", Duration.ZERO);
+            try {
+                Response response = check("", contract);
+
+                assertThat(response.line()).isEqualTo("413  request-too-large");
+                assertThat(response.at("/detail")).contains("from and type").doesNotContain("compatible");
+            } finally {
+                ReflectionTestUtils.setField(controller, "timeLimit", Duration.ofMinutes(1));
+            }
+            assertThat(check("", contract).status()).isEqualTo(200);
         }
 
         /** As {@code curl --data-binary} does it. */

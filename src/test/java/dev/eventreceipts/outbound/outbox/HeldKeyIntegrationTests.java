@@ -5,6 +5,7 @@ import static dev.eventreceipts.outbound.outbox.Parcels.stepsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.eventreceipts.core.rejection.OpenRejectionTable;
 import dev.eventreceipts.fixtures.OnH2;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
@@ -13,11 +14,16 @@ import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.operations.replay.RejectionResolver;
 import dev.eventreceipts.operations.replay.ReplayService;
 import dev.eventreceipts.outbound.outbox.Parcels.Step;
+import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.job.Job;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,6 +44,17 @@ class HeldKeyIntegrationTests {
         @Override
         String newDatabase() {
             return PostgresServer.newDatabase();
+        }
+
+        /**
+         * The dismissal finds no message to wake, and the message sees a rejection that is still open. H2 has only one
+         * writer.
+         */
+        @ParameterizedTest
+        @Tag("slow")
+        @ValueSource(strings = {"", "key: truck, mode: strict", "key: parcel"})
+        void keyGoesOnIfItsHoldEndsWhileAMessageArrives(String earlierOrder) throws Exception {
+            endHoldWhileAMessageArrives(earlierOrder);
         }
     }
 
@@ -195,6 +212,122 @@ class HeldKeyIntegrationTests {
             parcels.accept("1, 2", receiver);
             decide(rejected, "replay");
             awaitEffects("1 3 4 2!");
+        }
+
+        @ParameterizedTest
+        @ValueSource(ints = {1, 2})
+        void dismissedEventThatIsCorrectedOrRetriedIsMarked(int version) {
+            decide(sendUntilHeld(), "dismiss");
+            awaitEffects("1 3");
+            parcels.accept("1, 2", receiver);
+
+            send(step(2, version));
+            send(step(4, 1));
+
+            awaitEffects("1 3 2! 4");
+        }
+
+        @Test
+        void returningEventsAreMarkedOnlyIfALaterOneHasRun() {
+            Parcels.sendBatch(client, List.of(step(1, 2), step(2, 2), step(3, 2).withData("\"code\": 1")));
+            decide(step(1, 2), "dismiss");
+            decide(step(2, 2), "dismiss");
+
+            List.of(step(1, 1), step(2, 1), step(4, 1), step(3, 1)).forEach(this::send);
+
+            awaitEffects("1 2 4 3!");
+        }
+
+        /** Each write would change the time of the check. The watcher runs at least once in this time. */
+        @Test
+        @Tag("slow")
+        void heldKeyIsNotWrittenAgain() {
+            sendUntilHeld();
+            String select = "select check_at from event_receipts_outbox where state = 'waiting'";
+            OffsetDateTime mark = jdbc.queryForObject(select, OffsetDateTime.class);
+
+            await().during(Duration.ofSeconds(6))
+                    .atMost(Duration.ofSeconds(12))
+                    .until(() -> mark.equals(jdbc.queryForObject(select, OffsetDateTime.class)));
+        }
+
+        void endHoldWhileAMessageArrives(String earlierOrder) throws Exception {
+            if (!earlierOrder.isEmpty()) {
+                parcels.orderBy(earlierOrder, "1", receiver);
+            }
+            send(step(1, 2));
+            parcels.accept("1", receiver);
+            await().until(() -> jdbc.queryForList("select 1 from event_receipts_pause where renewals > 0")
+                    .isEmpty());
+            UUID rejection =
+                    UUID.fromString(Parcels.findRejections(client, step(1, 2)).getFirst());
+            var isDismissed = new CountDownLatch(1);
+            var mayCommit = new CompletableFuture<Void>();
+            var dismissal = CompletableFuture.runAsync(() -> receiver.bean(Database.class)
+                    .runInWriteTransaction(() -> {
+                        receiver.bean(OpenRejectionTable.class).dismiss(List.of(rejection));
+                        isDismissed.countDown();
+                        mayCommit.join();
+                    }));
+            try {
+                assertThat(isDismissed.await(1, TimeUnit.MINUTES)).isTrue();
+                send(step(2, 1));
+                await().until(() -> !jdbc.queryForList(
+                                "select 1 from event_receipts_outbox where state = 'waiting' and check_at > current_timestamp")
+                        .isEmpty());
+            } finally {
+                mayCommit.complete(null);
+            }
+            dismissal.join();
+
+            await().atMost(Duration.ofSeconds(10))
+                    .until(() -> parcels.effectsOf(parcel).equals("2"));
+        }
+
+        @Test
+        void keyThatWasJustReleasedExcusesOnlyItself() {
+            Step rejected = sendUntilHeld();
+            send(step(4, 1));
+            var slowTarget = new CompletableFuture<Integer>();
+            parcels.statuses.put(step(3, 1).id(), slowTarget);
+            parcels.statuses.put("slow" + parcel + ".1", slowTarget);
+            try {
+                decide(rejected, "dismiss");
+                assertThat(isStalledAfterFiveMinutes()).isFalse();
+
+                Parcels.sendBatch(client, stepsOf("slow" + parcel, 2, 0));
+                await().atMost(Duration.ofSeconds(8)).until(this::isStalledAfterFiveMinutes);
+            } finally {
+                slowTarget.complete(200);
+            }
+        }
+
+        @Test
+        @Tag("slow")
+        void olderHeldMessagesHideNoStalledKey() {
+            Parcels.sendBatch(client, stepsOf(parcel, 1_001, 1));
+            jdbc.update(
+                    "update event_receipts_rejection set closed_at = current_timestamp - interval '5' minute where closed_at is not null");
+            assertThat(isStalledAfterFiveMinutes()).isFalse();
+            var slowTarget = new CompletableFuture<Integer>();
+            parcels.statuses.put("slow" + parcel + ".1", slowTarget);
+            try {
+                Parcels.sendBatch(client, stepsOf("slow" + parcel, 2, 0));
+
+                await().atMost(Duration.ofSeconds(8)).until(this::isStalledAfterFiveMinutes);
+            } finally {
+                slowTarget.complete(200);
+                jdbc.update("delete from event_receipts_outbox where state = 'waiting'");
+            }
+        }
+
+        private boolean isStalledAfterFiveMinutes() {
+            jdbc.update("delete from event_receipts_pause");
+            jdbc.update("""
+                    update event_receipts_outbox set changed_at = current_timestamp - interval '5' minute
+                    where state = 'waiting' and changed_at > current_timestamp - interval '1' minute""");
+            return Parcels.findIncidents(receiver).stream()
+                    .anyMatch(incident -> incident.path("kind").asString().equals("consumer-stalled"));
         }
 
         @Test

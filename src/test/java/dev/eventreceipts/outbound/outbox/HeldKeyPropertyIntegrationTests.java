@@ -106,6 +106,48 @@ class HeldKeyPropertyIntegrationTests {
     }
 
     @Test
+    void exactlyTheLateEventsAreMarkedIfDismissedOnesReturn() {
+        instances.addAll(List.of(parcels.start(database), parcels.start(database)));
+        List<Step> dismissed = new ArrayList<>();
+        for (int i = 1; i <= 200; i++) {
+            int choice = random.nextInt(8);
+            if (choice < 2 && !open.isEmpty()) {
+                dismissed.add(anyOpen());
+                dismiss(dismissed.getLast());
+            } else if (choice == 2 && !dismissed.isEmpty()) {
+                Step step = dismissed.remove(random.nextInt(dismissed.size()));
+                expected.add(step);
+                Parcels.send(
+                        client(), step.version() <= newestVersion ? step : new Step(step.parcel(), step.number(), 1));
+            } else {
+                Parcels.sendBatch(
+                        client(), Stream.generate(this::nextStep).limit(2).toList());
+            }
+            if (i % 50 == 0) {
+                acceptNextVersion();
+                List.copyOf(open).forEach(this::replay);
+            }
+        }
+        await().until(() -> client().get("/backlogs").items().isEmpty());
+
+        for (String key : KEYS) {
+            int newest = 0;
+            List<String> effects = List.of(parcels.effectsOf(key).split(" "));
+            for (String effect : effects) {
+                int number = Integer.parseInt(effect.replace("!", ""));
+                assertThat(effect.endsWith("!"))
+                        .as("%s in %s, seed %d", effect, effects, SEED)
+                        .isEqualTo(number < newest);
+                newest = Math.max(newest, number);
+            }
+            assertThat(effects)
+                    .hasSameSizeAs(expected.stream()
+                            .filter(step -> step.parcel().equals(key))
+                            .toList());
+        }
+    }
+
+    @Test
     @Tag("large")
     void tenThousandHeldKeysDrainInOrderWithoutAScan() {
         RunningReceiver receiver = parcels.start(database);

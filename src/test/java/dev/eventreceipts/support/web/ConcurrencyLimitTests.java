@@ -69,7 +69,11 @@ class ConcurrencyLimitTests {
         ConcurrencyLimit.awaitTurnToParse(dense);
 
         begin("POST", "ADMIN");
-        assertThatNoException().isThrownBy(() -> ConcurrencyLimit.awaitTurnToParse(dense));
+        assertThatThrownBy(() -> ConcurrencyLimit.awaitTurnToParse(dense)).hasMessageContaining("503");
+        var withParameter = new MockHttpServletRequest("GET", "/console/event");
+        withParameter.addParameter("export", "csv");
+        begin(withParameter);
+        assertThatThrownBy(() -> ConcurrencyLimit.awaitTurnToParse(dense)).hasMessageContaining("503");
         begin("GET", "ADMIN");
         assertThatNoException().isThrownBy(() -> ConcurrencyLimit.awaitTurnToParse(new byte[1 << 20]));
         assertThatThrownBy(() -> ConcurrencyLimit.awaitTurnToParse(dense)).hasMessageContaining("503");
@@ -82,6 +86,10 @@ class ConcurrencyLimitTests {
     private MockHttpServletRequest begin(String method, String role) {
         var request = new MockHttpServletRequest(method, "/receipts");
         request.addUserRole("ROLE_" + role);
+        return begin(request);
+    }
+
+    private MockHttpServletRequest begin(MockHttpServletRequest request) {
         RequestContextHolder.setRequestAttributes(new ServletRequestAttributes(request));
         limit.preHandle(request, response, handler);
         return request;
