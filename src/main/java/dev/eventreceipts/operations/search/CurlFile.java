@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.cloudevent.TraceContext;
+import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
@@ -45,35 +47,38 @@ final class CurlFile {
     private CurlFile() {}
 
     /**
-     * @param name the name of the file, for its comments
-     * @param path where the receiver accepts events
-     * @param alternative what to do if the file cannot carry the delivery
-     * @throws ProblemException with 409 in that case
+     * @param id names the file, and the file of its body
+     * @param download the link to this file, for the advice
+     * @param hasBody whether the file contains the body, and does not read it from a file of its own
+     * @throws ProblemException with 409 if the file cannot carry the delivery
      */
-    static byte[] write(String name, String path, Delivery delivery, String alternative) {
+    static byte[] write(UUID id, String download, Delivery delivery, boolean hasBody) {
         List<String> lines = new ArrayList<>();
         for (Header header : delivery.headers()) {
             if (Delivery.isEventHeader(header.name()) || TraceContext.isHeader(header.name())) {
                 // curl removes a header that has no value after its colon.
                 String text = header.name() + (header.value().isBlank() ? ";" : ": " + header.value());
-                refuseIf(!HTTP_HEADER.matcher(text).matches(), "a header that HTTP forbids", alternative);
+                ProblemType.DOWNLOAD_NOT_POSSIBLE.throwIf(
+                        !HTTP_HEADER.matcher(text).matches() || quote(text).length() > MAX_LINE / 2,
+                        "A header of this event cannot be sent over HTTP. Send it through its broker again. GET %s?part=body has its body."
+                                .formatted(download));
                 lines.add("header = " + quote(text));
             }
         }
         if (delivery.headers("Content-Type").isEmpty()) {
             lines.add("header = \"Content-Type:\""); // Otherwise, curl labels the body as a form.
         }
-        // Unlike data-binary, this option does not read a file if the body begins with @.
-        lines.add("data-raw = " + quote(new String(delivery.body(), ISO_8859_1)));
-        refuseIf(lines.getLast().contains("\0"), "a NUL byte", alternative);
-        refuseIf(lines.stream().anyMatch(line -> line.length() > MAX_LINE), "more than 100 KB", alternative);
-        return TEMPLATE.formatted(name, path, String.join("\n", lines)).getBytes(ISO_8859_1);
-    }
-
-    private static void refuseIf(boolean isRefused, String cause, String alternative) {
+        // Unlike data-binary, data-raw does not read a file if the body begins with @.
+        String data = hasBody
+                ? "data-raw = " + quote(new String(delivery.body(), ISO_8859_1))
+                : "data-binary = @" + id + ".body";
         ProblemType.DOWNLOAD_NOT_POSSIBLE.throwIf(
-                isRefused,
-                "A file for curl cannot carry this event, because it has %s. %s".formatted(cause, alternative));
+                data.contains("\0") || data.length() > MAX_LINE,
+                "One file for curl cannot carry a body that has a NUL byte, or over 100 KB after escaping. Download %1$s?part=body and %1$s?part=request with curl -OJ, and run curl -K %2$s.curl."
+                        .formatted(download, id));
+        lines.add(data);
+        return TEMPLATE.formatted(id + ".curl", Links.withoutProxy("/events"), String.join("\n", lines))
+                .getBytes(ISO_8859_1);
     }
 
     private static String quote(String text) {

@@ -32,6 +32,7 @@ import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
@@ -104,35 +105,42 @@ class EventDownloadController {
                 findEvent(rejection)
                         .orElseThrow(() -> new ProblemException(
                                 ProblemType.DOWNLOAD_NOT_POSSIBLE,
-                                "The input is not one valid CloudEvent. " + adviseInput(rejection))));
+                                "The input is not one valid CloudEvent. GET %s/curl sends it as it was received."
+                                        .formatted(rejection.href()))));
     }
 
     /**
      * Downloads a file for {@code curl -K}, which posts a receipt's event to a receiver on the same machine. The
-     * response is 409 for a provider's webhook, and for an event with a NUL byte or more than 100 KB.
+     * response is 409 for a provider's webhook, and if the file cannot carry the body.
+     *
+     * @param part for a body that is large or has a NUL byte: {@code body} for the body alone, and {@code request} for
+     *     a file that sends it
      */
     @ReturnsFile
     @GetMapping("/receipts/{id}/curl")
-    ResponseEntity<Object> downloadRecordedForCurl(@PathVariable UUID id) {
+    ResponseEntity<Object> downloadRecordedForCurl(
+            @PathVariable UUID id, @RequestParam(required = false) @Nullable String part) {
         RecordedEvent recorded = loadRecorded(id);
-        refuseIfWebhook(producers.isProvider(recorded.producer()));
-        return toCurlFile(id, toRequest(recorded.toValidEvent()), adviseJson("/receipts/" + id));
+        Delivery request = toRequest(recorded.toValidEvent());
+        return toCurlFile("/receipts/", id, request, producers.isProvider(recorded.producer()), part);
     }
 
     /**
      * Downloads a file for {@code curl -K}, which posts a rejection's headers and body, byte for byte, to a receiver on
-     * the same machine. The response is 409 for a provider's webhook, and for an input with a NUL byte or more than 100
-     * KB.
+     * the same machine. The response is 409 for a provider's webhook, and if the file cannot carry the body.
+     *
+     * @param part for a body that is large or has a NUL byte: {@code body} for the body alone, and {@code request} for
+     *     a file that sends it
      */
     @ReturnsFile
     @GetMapping("/rejections/{id}/curl")
-    ResponseEntity<Object> downloadRejectedForCurl(@PathVariable UUID id) {
+    ResponseEntity<Object> downloadRejectedForCurl(
+            @PathVariable UUID id, @RequestParam(required = false) @Nullable String part) {
         Rejection rejection = loadRejection(id);
         Delivery input = rejection.delivery();
-        refuseIfWebhook(
-                producers.isProvider(input.producer()) || !input.webhook().equals(WebhookContext.NONE));
-        String alternative = rejection.isValidEvent() ? adviseJson("/rejections/" + id) : adviseInput(rejection);
-        return toCurlFile(id, withRecordKey(input, rejection), alternative);
+        boolean isWebhook =
+                producers.isProvider(input.producer()) || !input.webhook().equals(WebhookContext.NONE);
+        return toCurlFile("/rejections/", id, isWebhook ? input : withRecordKey(input, rejection), isWebhook, part);
     }
 
     private RecordedEvent loadRecorded(UUID receipt) {
@@ -173,23 +181,6 @@ class EventDownloadController {
         return new Delivery(null, headers, input.body());
     }
 
-    private static void refuseIfWebhook(boolean isWebhook) {
-        ProblemType.DOWNLOAD_NOT_POSSIBLE.throwIf(
-                isWebhook,
-                "A provider's webhook needs a signature, which is not stored. Choose Copy payload on its page in the console,"
-                        + " and pass that text to WebhookTester.send in a test, which signs it.");
-    }
-
-    private static String adviseJson(String path) {
-        return "Save the response to GET %s/cloudevent as event.json, and post it with curl -H 'Content-Type: %s' --data-binary @event.json."
-                .formatted(Links.to(path), CloudEventWriter.MEDIA_TYPE);
-    }
-
-    private static String adviseInput(Rejection rejection) {
-        return "GET %s has its headers, and its body as text or in Base64. Save that body, and post it with curl --data-binary @body."
-                .formatted(rejection.href());
-    }
-
     private static Delivery toRequest(ValidEvent event) {
         return fitsBinaryMode(event)
                 ? CloudEventWriter.toBinaryDelivery(event)
@@ -202,11 +193,23 @@ class EventDownloadController {
                 .body(CloudEventWriter.toReadableDelivery(event, null).body());
     }
 
-    private static ResponseEntity<Object> toCurlFile(UUID id, Delivery request, String alternative) {
-        String name = id + ".curl";
-        return attachment(name)
+    private static ResponseEntity<Object> toCurlFile(
+            String resource, UUID id, Delivery request, boolean isWebhook, @Nullable String part) {
+        ProblemType.INVALID_PARAMETER.throwIf(
+                part != null && !part.matches("body|request"), "part must be body or request.");
+        if ("body".equals(part)) {
+            return attachment(id + ".body")
+                    .contentType(MediaType.APPLICATION_OCTET_STREAM)
+                    .body(request.body());
+        }
+        String url = Links.to(resource + id + "/curl");
+        ProblemType.DOWNLOAD_NOT_POSSIBLE.throwIf(
+                isWebhook,
+                "A provider's webhook needs a signature, which is not stored. Save the response to GET %s?part=body, and pass it to WebhookTester.send in a test, which signs it."
+                        .formatted(url));
+        return attachment(id + ".curl")
                 .contentType(MediaType.APPLICATION_OCTET_STREAM)
-                .body(CurlFile.write(name, Links.withoutProxy("/events"), request, alternative));
+                .body(CurlFile.write(id, url, request, part == null));
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.eventreceipts.outbound.outbox.MessageQueries;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.query.Paging;
+import dev.eventreceipts.support.web.Times;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
@@ -67,7 +68,9 @@ class TimelineController {
             ConsoleFilter details,
             @RequestParam(required = false) @Nullable String period,
             Paging paging) {
-        Page<EventRow> page = eventSearch.find(filter.withinLast(period, clock.instant()), details, paging);
+        ReceiptFilter inPeriod = filter.withinLast(period, clock.instant());
+        Times.checkPeriod(inPeriod.from(), inPeriod.to());
+        Page<EventRow> page = eventSearch.find(inPeriod, details, paging);
         Map<UUID, Instant> deliveries = messageQueries.findDeliveryTimes(page.items().stream()
                 .filter(row -> row.outcome().isDelivered())
                 .map(row -> row.position().id())

@@ -37,6 +37,7 @@ class TrafficController {
      * @param hour the start of the hour
      * @param producer absent in a consumer's item, and for senders that have no configured name
      * @param accepted a producer's new events, or a consumer's new receipts including filtered and replayed ones
+     * @param duplicate counted only for producers
      * @param rejected each retry counts again
      * @param unhandled a provider's events to whose type no consumer subscribes
      * @param unauthorized requests with a wrong signature or token

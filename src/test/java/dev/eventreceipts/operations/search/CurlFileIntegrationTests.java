@@ -26,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -228,22 +230,32 @@ class CurlFileIntegrationTests {
         assertThat(inputOf(local, fitting)).isEqualTo(inputOf(production, fitting));
 
         operator.binary(ReceiverClient.newId(), "x".repeat(longest + 1));
-        assertThat(refusalOf(findNewestRejection())).contains("more than 100 KB", "--data-binary");
+        assertThat(refusalOf(findNewestRejection())).contains("over 100 KB");
     }
 
-    @Test
-    void refusalOfANulNamesADownloadThatWorks() {
+    /** In Base64, the larger body would exceed the size limit. The one with an encoding is not a valid event. */
+    @ParameterizedTest
+    @CsvSource({"3, identity, 422", "900000, identity, 422", "3, gzip, 415"})
+    void refusalOfANulNamesTwoFilesThatWork(int size, String encoding, int status) throws Exception {
         Map<String, String> headers = EventBuilder.order()
                 .id(ReceiverClient.newId())
                 .type("unknown")
                 .datacontenttype("application/avro")
                 .headers();
-        operator.post("/events", headers, "a\0b");
+        headers.put("Content-Encoding", encoding);
+        operator.post("/events", headers, new byte[size]);
         String rejection = findNewestRejection();
 
-        assertThat(refusalOf(rejection)).contains("a NUL byte", "GET /inbox" + rejection + "/cloudevent");
+        Matcher advice = Pattern.compile("Download (\\S+) and (\\S+) with curl -OJ, and run curl -K (\\S+)\\.")
+                .matcher(refusalOf(rejection));
 
-        assertThat(operator.get(rejection + "/cloudevent").at("/data_base64")).isEqualTo("YQBi");
+        assertThat(advice.find()).isTrue();
+        for (String path : List.of(advice.group(1), advice.group(2))) {
+            run(List.of("-OJ", "http://127.0.0.1:" + production.port() + path));
+        }
+        assertThat(run(List.of("-K", advice.group(3), "--connect-to", "::127.0.0.1:" + local.port())).output)
+                .startsWith("HTTP/1.1 " + status);
+        assertThat(inputOf(local, rejection)).isEqualTo(inputOf(production, rejection));
     }
 
     @Test
@@ -253,7 +265,7 @@ class CurlFileIntegrationTests {
                 new Delivery(null, List.of(new Header("content-type", "text/plain\r\nAuthorization: x")), new byte[0]));
         String rejection = findNewestRejection();
 
-        assertThat(refusalOf(rejection)).contains("a header that HTTP forbids");
+        assertThat(refusalOf(rejection)).contains("cannot be sent over HTTP");
         assertThat(operator.get(rejection + "/cloudevent").line()).isEqualTo("409  download-not-possible");
     }
 
@@ -272,7 +284,8 @@ class CurlFileIntegrationTests {
             Response refusal = ada.get(rejection + "/curl");
 
             assertThat(refusal.line()).isEqualTo("409  download-not-possible");
-            assertThat(refusal.at("/detail")).contains("WebhookTester.send");
+            assertThat(refusal.at("/detail")).contains("WebhookTester.send", rejection + "/curl?part=body");
+            assertThat(ada.get(rejection + "/curl?part=body").text()).isEqualTo(new String(body, UTF_8));
             assertThat(receiver.consolePage("/console" + rejection))
                     .contains("Copy payload")
                     .doesNotContain("/curl");

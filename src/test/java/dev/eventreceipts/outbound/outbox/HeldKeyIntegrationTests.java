@@ -148,6 +148,24 @@ class HeldKeyIntegrationTests {
         }
 
         @Test
+        void messageDoesNotWaitForOneThatWasDismissedDuringAPause() {
+            parcels.statuses.put(step(1, 1).id(), CompletableFuture.completedFuture(422));
+            Parcels.sendBatch(client, stepsOf(parcel, 2, 0));
+            String failed = client.get("/messages?id=" + step(1, 1).id()).at("/items/0/href");
+            await().until(() -> client.get(failed).at("/outcome").equals("failed"));
+            pause("pause");
+
+            client.postJson(failed + "/dismiss", "{\"reason\": \"test\"}");
+
+            Response waiting =
+                    client.get(client.get("/messages?id=" + step(2, 1).id()).at("/items/0/href"));
+            pause("resume");
+            assertThat(waiting.find("/waitsFor")).isEmpty();
+            awaitEffects("2");
+            jdbc.update("delete from event_receipts_outbox where state = 'dismissed'");
+        }
+
+        @Test
         void retryOfTheProducerRunsInItsPlace() {
             Step rejected = sendUntilHeld();
             parcels.accept("1, 2", receiver);
