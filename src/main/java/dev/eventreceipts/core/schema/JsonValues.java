@@ -47,10 +47,12 @@ public final class JsonValues {
             while (members.size() < limit && parser.nextName() instanceof String name) {
                 parser.nextToken();
                 int start = (int) parser.currentTokenLocation().getCharOffset();
-                members.put(name, json.substring(start)); // stays if the value is cut off
+                members.put(name, json.substring(start) + "…"); // stays if the value is cut off
                 parser.skipChildren().finishToken();
-                members.put(name, json.substring(start, (int)
-                        parser.currentLocation().getCharOffset()));
+                int end = (int) parser.currentLocation().getCharOffset();
+                if (end < json.length()) { // A number at the very end may have lost digits.
+                    members.put(name, json.substring(start, end));
+                }
             }
         } catch (StreamReadException _) {
             members.put("…", "The REST API has the rest.");

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.core.cloudevent.StrictJson;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,5 +73,23 @@ class JsonValuesTests {
         String json = "[\"\\ud83d\\ude00\\u0001\\uffff\\ud7ff\\ue000\",{\"\\u2028\":null},1,true]";
 
         assertThat(JsonValues.isStorable(JsonMapper.shared().readTree(json))).isTrue();
+    }
+
+    @Test
+    void previewShowsEachValueWholeOrMarkedWhereverTheTextIsCut() {
+        Map<String, String> whole =
+                Map.of("a", "\"ä\\\"€\"", "b", "123456789", "c", "1.25e-7", "d", "{\"e\":[1,true]}", "f", "null");
+        String json = Stream.of("a", "b", "c", "d", "f")
+                .map(name -> "\"" + name + "\":" + whole.get(name))
+                .collect(Collectors.joining(",", "{", "}"));
+        assertThat(JsonValues.previewMembers(json, 40)).isEqualTo(whole);
+
+        for (int length = 1; length < json.length(); length++) {
+            Map<String, String> members = JsonValues.previewMembers(json.substring(0, length), 40);
+
+            assertThat(members.remove("…")).as("cut at %d", length).isNotNull();
+            members.values().removeIf(value -> value.endsWith("…"));
+            assertThat(members.entrySet()).isSubsetOf(whole.entrySet());
+        }
     }
 }
