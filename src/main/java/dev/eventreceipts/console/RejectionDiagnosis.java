@@ -22,6 +22,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** Validates rejected inputs again, with the active contracts and the current configuration. */
 @Component
@@ -84,7 +85,8 @@ class RejectionDiagnosis {
             value = pointers.containsKey(name)
                     ? event.json().at(pointers.get(name)).toString()
                     : "";
-        } else if (value.isEmpty() && !name.isEmpty() && StrictJson.parse(input.body()) instanceof JsonNode body) {
+        } else if (value.isEmpty() && !name.isEmpty()) {
+            JsonNode body = Objects.requireNonNullElse(StrictJson.parse(input.body()), MissingNode.getInstance());
             JsonNode attribute = body.at(location).path(name);
             value = attribute.isString() ? attribute.stringValue() : attribute.toString();
         }

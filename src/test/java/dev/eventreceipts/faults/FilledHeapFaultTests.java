@@ -8,6 +8,7 @@ import dev.eventreceipts.fixtures.RawHttp;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.Together;
+import dev.eventreceipts.support.host.Deadline;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -15,6 +16,7 @@ import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -141,23 +143,18 @@ class FilledHeapFaultTests {
         String page = "/console/receipts/" + send(1, "any", OBJECTS).at("/items/0/receipts/0/id");
         String rejection = send(1, "one", OBJECTS).at("/items/0/rejection");
 
-        for (int round = 0; round < 4; round++) {
-            assertThat(together(
-                            9,
-                            thread -> thread < 4
-                                    ? send(1, "any", OBJECTS).status()
-                                    : thread < 7
-                                            ? get(page)
-                                            : client.postJson(rejection + "/replay", "{}")
-                                                    .status()))
-                    .isSubsetOf(200, 422, 503);
-            assertThat(together(
-                            9,
-                            thread -> thread < 4
-                                    ? send(1, "any", OBJECTS).status()
-                                    : get(thread < 7 ? page : page + "?export=csv")))
-                    .isSubsetOf(200, 503);
-        }
+        assertThat(together(9, repeated(thread -> switch (thread) {
+                    case 0, 1, 2, 3 -> send(1, "any", OBJECTS).status();
+                    case 4, 5, 6 -> get(page);
+                    default -> client.postJson(rejection + "/replay", "{}").status();
+                })))
+                .isSubsetOf(200, 422, 503);
+        assertThat(together(9, repeated(thread -> switch (thread) {
+                    case 0, 1, 2, 3 -> send(1, "any", OBJECTS).status();
+                    case 4, 5, 6 -> get(page);
+                    default -> get(page + "?export=csv");
+                })))
+                .isSubsetOf(200, 503);
         assertThat(client.postJson(rejection + "/replay", "{}").status()).isEqualTo(422);
     }
 
@@ -167,15 +164,13 @@ class FilledHeapFaultTests {
         String id = send(1, "twenty", OBJECTS).at("/items/0/event/id");
         String page = "/console/event?source=urn:s&id=" + id;
 
-        for (int round = 0; round < 4; round++) {
-            assertThat(together(
-                            3,
-                            thread -> thread == 0
-                                    ? query(page)
-                                    : send(1, "twenty", OBJECTS).status()))
-                    .startsWith(200)
-                    .isSubsetOf(200, 503);
-        }
+        assertThat(together(
+                        3,
+                        repeated(thread -> thread == 0
+                                ? query(page)
+                                : send(1, "twenty", OBJECTS).status())))
+                .startsWith(200)
+                .isSubsetOf(200, 503);
         assertThat(client.get(page).text()).contains("Values in the receipt of whole19", "The REST API has the rest.");
     }
 
@@ -220,6 +215,20 @@ class FilledHeapFaultTests {
             }
         });
         return statuses.subList(0, requests);
+    }
+
+    /** Repeats each thread's request for 30 seconds, so that the peaks of their memory coincide at some time. */
+    private static IntUnaryOperator repeated(IntUnaryOperator request) {
+        Deadline deadline = Deadline.after(Duration.ofSeconds(30));
+        return thread -> {
+            int highest = 0;
+            while (!deadline.hasPassed()) {
+                int status = request.applyAsInt(thread);
+                assertThat(status).isNotEqualTo(500);
+                highest = Math.max(highest, status);
+            }
+            return highest;
+        };
     }
 
     /** Repeats a query whose turn did not come in time, because that depends on the speed of the machine. */

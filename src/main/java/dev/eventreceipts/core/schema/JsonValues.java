@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.JsonNode;
@@ -44,7 +45,8 @@ public final class JsonValues {
         Map<String, String> members = new LinkedHashMap<>();
         try (JsonParser parser = MAPPER.createParser(json)) {
             parser.nextToken();
-            while (members.size() < limit && parser.nextName() instanceof String name) {
+            while (members.size() < limit && parser.nextToken() == JsonToken.PROPERTY_NAME) {
+                String name = parser.currentName();
                 parser.nextToken();
                 int start = (int) parser.currentTokenLocation().getCharOffset();
                 members.put(name, json.substring(start) + "…"); // stays if the value is cut off
