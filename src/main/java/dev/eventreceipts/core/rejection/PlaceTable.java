@@ -48,6 +48,9 @@ public class PlaceTable {
                         and (r.arrived_at, r.place) < (m.arrived_at, m.place)) is true
                 order by r.arrived_at, r.place limit 1)""";
 
+    /** The end of a subquery for a column of the rejection with the id {@code :rejection}. */
+    public static final String OF_REJECTION_SQL = "from event_receipts_rejection where id = :rejection";
+
     /** The assignments that end a rejection's hold. They keep its key for {@link #findReleasedSince}. */
     static final String RELEASE = "released = coalesce(holds, released), holds = null";
 
