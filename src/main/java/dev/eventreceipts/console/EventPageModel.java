@@ -189,6 +189,7 @@ record EventPageModel(
      * @param event null if the input is not one valid event
      * @param downloadId the receipt by which the event can be downloaded; null if it cannot
      * @param resource the receipt or the rejection in the REST API, if it has a CloudEvent that can be sent again
+     * @param fitsOneFile whether a file for curl can certainly carry the body
      * @param position null unless the input is a rejected Kafka record
      */
     record Content(
@@ -197,6 +198,7 @@ record EventPageModel(
             @Nullable ValidEvent event,
             @Nullable UUID downloadId,
             @Nullable String resource,
+            boolean fitsOneFile,
             @Nullable RecordPosition position) {
 
         public boolean hasPayload() {

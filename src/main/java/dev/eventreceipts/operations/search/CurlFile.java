@@ -12,12 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a delivery as a file for {@code curl -K}. The file has one character for each byte, like the values of stored
  * headers. Whatever a producer has sent stands in quotes, and never in a comment.
  */
-final class CurlFile {
+public final class CurlFile {
 
     /** curl 7 has a buffer of 100 KiB for a line, its line break and a terminator. */
     private static final int MAX_LINE = 100 * 1024 - 2;
@@ -45,6 +46,11 @@ final class CurlFile {
             """;
 
     private CurlFile() {}
+
+    /** Whether a file can carry this body, even if each byte must be escaped. */
+    public static boolean fits(byte @Nullable [] body) {
+        return body == null || (body.length < MAX_LINE / 3 && new String(body, ISO_8859_1).indexOf(0) < 0);
+    }
 
     /**
      * @param id names the file, and the file of its body
