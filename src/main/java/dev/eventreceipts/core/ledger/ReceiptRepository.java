@@ -41,13 +41,14 @@ public interface ReceiptRepository
     @EntityGraph(attributePaths = {"event", "event.content"})
     Optional<StoredReceipt> findById(UUID id);
 
-    /** Up to 51 receipts of one event. The subqueries hide their range of ids, so that PostgreSQL reuses its plan. */
+    /**
+     * Up to 51 receipts with the hash of this source and id. The caller compares both, because PostgreSQL would read
+     * all events for such a condition. The subqueries hide the range of ids, so that it reuses its plan.
+     */
     default List<ReceiptRow> findBySourceAndId(String source, String id) {
-        return select(
-                ReceiptRow.class, ReceiptRow.SELECT + """
+        return select(ReceiptRow.class, ReceiptRow.SELECT + """
                 where r.id between (select cast(?1 as java.util.UUID)) and (select cast(?2 as java.util.UUID))
-                    and e.source = ?3 and e.eventId = ?4
-                order by r.id limit 51""", Ids.lowest(source, id), Ids.highest(source, id), source, id);
+                order by r.id limit 51""", Ids.lowest(source, id), Ids.highest(source, id));
     }
 
     /** Up to 51 receipts of one subject. PostgreSQL has an index for the first condition, and H2 for the second. */

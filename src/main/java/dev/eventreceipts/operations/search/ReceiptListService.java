@@ -55,7 +55,10 @@ class ReceiptListService {
         if (source != null
                 && id != null
                 && filter.equals(ReceiptFilter.ALL.withSender(null, source).withId(id))) {
-            return sortIfComplete(receipts.findBySourceAndId(source, id));
+            return sortIfComplete(receipts.findBySourceAndId(source, id))
+                    .filter(rows -> rows.stream()
+                            .allMatch(row ->
+                                    row.source().equals(source) && row.eventId().equals(id)));
         }
         return Optional.empty();
     }
