@@ -11,20 +11,25 @@ import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.operations.replay.DismissalService;
 import dev.eventreceipts.operations.replay.RejectionResolver;
 import dev.eventreceipts.operations.replay.ReplayService;
+import dev.eventreceipts.operations.search.RejectionFilter;
 import dev.eventreceipts.outbound.outbox.Parcels.Step;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.job.Job;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
@@ -94,6 +99,12 @@ class HeldKeyIntegrationTests {
         void stop() {
             receiver.close();
             parcels.close();
+        }
+
+        /** Otherwise, a test that fails during a pause would make each later one wait until it fails too. */
+        @AfterEach
+        void endPause() {
+            client.postJson("/consumers/tracking/resume", "{}");
         }
 
         @BeforeEach
@@ -445,14 +456,16 @@ class HeldKeyIntegrationTests {
 
         @Test
         void resumeIsRefusedWhileAPeriodIsReplayed() {
-            stepsOf(parcel, 30, 0).forEach(this::send);
+            Instant from = receiver.bean(MessageRepository.class).now().minusSeconds(1);
+            // A replay with nothing to do ends in its first step. With these, it takes more than three minutes.
+            Parcels.sendBatch(
+                    client,
+                    IntStream.range(0, 200).mapToObj(number -> step(number, 2)).toList());
             pause("pause");
             String replay = client.postJson(
                             "/replays",
                             "{\"events\": {\"consumer\": \"tracking\", \"source\": \"urn:carrier\", \"from\": \"%s\"}, \"rate\": 1}"
-                                    .formatted(receiver.bean(MessageRepository.class)
-                                            .now()
-                                            .minusSeconds(1)))
+                                    .formatted(from))
                     .at("/id");
 
             Response refusal = client.postJson("/consumers/tracking/resume", "{}");
@@ -465,6 +478,7 @@ class HeldKeyIntegrationTests {
                     .isEqualTo(409);
             replays.changeState(UUID.fromString(replay), Job.State.CANCELLED, "ada", null);
             pause("resume");
+            receiver.bean(DismissalService.class).dismissAll(RejectionFilter.ALL, "ada", "test");
         }
 
         @Test
