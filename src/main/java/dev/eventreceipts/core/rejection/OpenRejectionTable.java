@@ -1,13 +1,15 @@
 package dev.eventreceipts.core.rejection;
 
 import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.Rows;
 import dev.eventreceipts.support.database.SqlValues;
+import dev.eventreceipts.support.database.SqlWriter;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
@@ -21,22 +23,23 @@ public class OpenRejectionTable {
 
     public static final int PAGE_SIZE = 500;
 
-    private static final String RESOLVE = """
-            update event_receipts_rejection set resolution = 'resolved', closed_at = current_timestamp, receipts = ?, %s
-            where id = ? and seen = ? and resolution = 'open'""".formatted(PlaceTable.RELEASE);
+    private static final String TABLE = "event_receipts_rejection";
 
-    private static final String DISMISS = """
-            update event_receipts_rejection set resolution = 'dismissed', closed_at = current_timestamp, %s
-            where id = ? and resolution = 'open'""".formatted(PlaceTable.RELEASE);
+    /** With {@code is true}, outdated statistics cannot make the database choose an index of all open rejections. */
+    private static final String LOCK_OPEN = """
+            select id, seen from event_receipts_rejection where id = any(?) and (resolution = 'open') is true
+            order by id for update""";
+
+    private static final String CLOSE = "closed_at = current_timestamp, " + PlaceTable.RELEASE;
 
     /**
      * The time is a subquery, because Citus restricts how an update combines {@code current_timestamp} with columns.
      */
     private static final String COUNT_TRY = """
-            update event_receipts_rejection set tries = tries + 1, last_try_reason = ?,
-                last_tried_at = greatest(coalesce(last_tried_at, first_seen_at), (select current_timestamp))
-            where id = ?""";
+            tries = tries + 1, last_try_reason = %s,
+            last_tried_at = greatest(coalesce(last_tried_at, first_seen_at), (select current_timestamp))""";
 
+    private final SqlWriter writer;
     private final JdbcTemplate jdbc;
     private final PlaceTable.Listener placeListener;
 
@@ -54,7 +57,8 @@ public class OpenRejectionTable {
 
     OpenRejectionTable(Database database, PlaceTable.Listener placeListener) {
         this.placeListener = placeListener;
-        this.jdbc = database.shared().jdbc();
+        this.writer = database.shared();
+        this.jdbc = writer.jdbc();
     }
 
     /** Returns the ids of up to 500 open rejections after this id, in ascending order. Reads only an index. */
@@ -93,10 +97,7 @@ public class OpenRejectionTable {
 
     /** Locks those of the rejections that are open, and returns their ids. */
     public List<UUID> lockOpenByIds(List<UUID> ids) {
-        return jdbc.query(
-                "select id from event_receipts_rejection where id = any(?) and resolution = 'open' order by id for update",
-                SqlValues.ID,
-                SqlValues.ids(ids));
+        return jdbc.query(LOCK_OPEN, SqlValues.ID, SqlValues.ids(ids));
     }
 
     /**
@@ -105,17 +106,26 @@ public class OpenRejectionTable {
      * @param receipts for each rejection, the receipts that resolve it
      */
     public void resolve(Map<Rejection, List<UUID>> receipts) {
-        List<Object[]> rows = receipts.entrySet().stream()
-                .sorted(Map.Entry.comparingByKey(Comparator.comparing(Rejection::id)))
-                .map(each -> new Object[] {
-                    SqlValues.ids(each.getValue()),
-                    each.getKey().id(),
-                    each.getKey().count()
-                })
+        if (receipts.isEmpty()) {
+            return;
+        }
+        List<UUID> ids = receipts.keySet().stream().map(Rejection::id).toList();
+        Set<Map.Entry<UUID, Long>> counts = Set.copyOf(jdbc.query(
+                LOCK_OPEN,
+                (row, _) -> Map.entry(row.getObject("id", UUID.class), row.getLong("seen")),
+                SqlValues.ids(ids)));
+        List<Rejection> unchanged = receipts.keySet().stream()
+                .filter(each -> counts.contains(Map.entry(each.id(), (long) each.count())))
                 .toList();
-        placeListener.beforeClosing(
-                receipts.keySet().stream().map(Rejection::id).toList());
-        jdbc.batchUpdate(RESOLVE, rows);
+        placeListener.beforeClosing(ids);
+        writer.update(
+                new Rows<>(TABLE, unchanged, "id", Rejection::id)
+                        .column(
+                                "receipts",
+                                UUID[].class,
+                                each -> Objects.requireNonNull(receipts.get(each))
+                                        .toArray(UUID[]::new)),
+                "resolution = 'resolved', receipts = %s, " + CLOSE);
     }
 
     /**
@@ -125,19 +135,19 @@ public class OpenRejectionTable {
      * @param reasons for each rejection, why its replay was rejected
      */
     public void countTries(Map<Rejection, String> reasons) {
-        List<Object[]> rows = reasons.entrySet().stream()
-                .map(each -> new Object[] {each.getValue(), each.getKey().id()})
-                .toList();
-        jdbc.batchUpdate(COUNT_TRY, rows);
+        writer.update(
+                new Rows<>(TABLE, reasons.keySet(), "id", Rejection::id)
+                        .column("last_try_reason", String.class, reasons::get),
+                COUNT_TRY);
     }
 
-    /** Closes rejections as dismissed, and returns how many of them were open. */
-    public int dismiss(List<UUID> ids) {
-        List<Object[]> rows = ids.stream()
-                .sorted() // All writers lock rows in this order.
-                .map(id -> new Object[] {id})
-                .toList();
-        placeListener.beforeClosing(ids);
-        return IntStream.of(jdbc.batchUpdate(DISMISS, rows)).sum();
+    /** Closes rejections as dismissed, and returns the ids of those that were open. */
+    public List<UUID> dismiss(List<UUID> ids) {
+        List<UUID> open = lockOpenByIds(ids);
+        placeListener.beforeClosing(open);
+        jdbc.update(
+                "update event_receipts_rejection set resolution = 'dismissed', " + CLOSE + " where id = any(?)",
+                SqlValues.ids(open));
+        return open;
     }
 }

@@ -8,12 +8,12 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
@@ -54,15 +54,10 @@ public class PlaceTable {
     /** The assignments that end a rejection's hold. They keep its key for {@link #findReleasedSince}. */
     static final String RELEASE = "released = coalesce(holds, released), holds = null";
 
-    /**
-     * Only the delivery that has created the row has its {@code first_seen_at}, so a retry gives no place to a
-     * rejection from an earlier build. The time is a subquery, because Citus does not accept it inside
-     * {@code coalesce}.
-     */
-    private static final String KEEP = """
-            update event_receipts_rejection set holds = :key, place = :index,
-                arrived_at = coalesce(cast(:arrivedAt as timestamp with time zone), (select current_timestamp))
-            where id = :id and (first_seen_at = :firstSeenAt and arrived_at is null) is true""";
+    /** Gives new places the time of their transaction. A retry changes nothing, because it creates no row. */
+    private static final String DATE_NEW_PLACES = """
+            update event_receipts_rejection set arrived_at = current_timestamp
+            where id = any(:ids) and (place is not null and arrived_at is null) is true""";
 
     private static final String SELECT =
             "select id, consumer, type, holds, arrived_at, place from event_receipts_rejection ";
@@ -103,19 +98,29 @@ public class PlaceTable {
         this.jdbc = database.shared().jdbc();
     }
 
-    /** Queues the statement that stores the place of a rejection that this transaction has written, if any. */
-    static void keep(Pipeline pipeline, NewRejection rejection) {
-        NewPlace place = rejection.place();
-        if (place == null) {
-            return;
+    /** Adds the columns of their places to new rejections. Call {@link #dateNewPlaces} after their insert. */
+    static Rows<NewRejection> withPlaces(Rows<NewRejection> rows) {
+        return rows.column("holds", UUID.class, ifPlaced(NewPlace::key))
+                .column("place", Integer.class, ifPlaced(NewPlace::index))
+                .column(
+                        "arrived_at",
+                        OffsetDateTime.class,
+                        ifPlaced(place -> place.arrivedAt == null ? null : SqlValues.timestamp(place.arrivedAt)));
+    }
+
+    private static <V> Function<NewRejection, @Nullable V> ifPlaced(Function<NewPlace, @Nullable V> value) {
+        return rejection -> rejection.place() == null ? null : value.apply(rejection.place());
+    }
+
+    /** Queues the statement that completes the places of the rejections that this transaction has inserted, if any. */
+    static void dateNewPlaces(Pipeline pipeline, List<NewRejection> rejections) {
+        List<UUID> placed = rejections.stream()
+                .filter(rejection -> rejection.place() != null)
+                .map(NewRejection::id)
+                .toList();
+        if (!placed.isEmpty()) {
+            pipeline.update(DATE_NEW_PLACES, Map.of("ids", SqlValues.ids(placed)));
         }
-        Map<String, @Nullable Object> parameters = new HashMap<>();
-        parameters.put("id", rejection.id());
-        parameters.put("firstSeenAt", SqlValues.timestamp(rejection.firstSeenAt()));
-        parameters.put("key", place.key);
-        parameters.put("index", place.index);
-        parameters.put("arrivedAt", place.arrivedAt == null ? null : SqlValues.timestamp(place.arrivedAt));
-        pipeline.update(KEEP, parameters);
     }
 
     /**

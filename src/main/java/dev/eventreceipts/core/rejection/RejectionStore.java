@@ -79,7 +79,8 @@ public class RejectionStore {
     private static final String UPSERT = """
             insert into event_receipts_rejection as stored (
                 id, first_seen_at, last_seen_at, seen, state, reason, consumer, violations, cause, offered_to, unhandled,
-                source, source_hash, event_id, type, subject, schema_version, producer, headers, webhook_context, body, size)
+                source, source_hash, event_id, type, subject, schema_version, producer, headers, webhook_context, body, size,
+                holds, place, arrived_at)
             select
                 unnest(:id::uuid[]), unnest(:first_seen_at::timestamptz[]), unnest(:last_seen_at::timestamptz[]),
                 unnest(:seen::integer[]), unnest(:state::varchar[]), unnest(:reason::varchar[]),
@@ -88,7 +89,8 @@ public class RejectionStore {
                 unnest(:source::varchar[]), unnest(:source_hash::bigint[]), unnest(:event_id::varchar[]),
                 unnest(:type::varchar[]), unnest(:subject::varchar[]), unnest(:schema_version::varchar[]),
                 unnest(:producer::varchar[]), unnest(:headers::varchar[]), unnest(:webhook_context::varchar[]),
-                unnest(:body::bytea[]), unnest(:size::integer[])
+                unnest(:body::bytea[]), unnest(:size::integer[]),
+                unnest(:holds::uuid[]), unnest(:place::integer[]), unnest(:arrived_at::timestamptz[])
             where %s
             on conflict (id) do update set
             """
@@ -181,7 +183,7 @@ public class RejectionStore {
         List<KeyRange> ranges = events.stream()
                 .map(id -> new KeyRange(Ids.lowest(id), Ids.highest(id)))
                 .toList();
-        return database.dialect().findKeys(database.shared().jdbc(), TABLE, ranges);
+        return database.dialect().findKeys(database.shared().jdbc(), TABLE, "id", ranges);
     }
 
     /**
@@ -207,7 +209,7 @@ public class RejectionStore {
                 pipeline.send();
                 storeRowByRow(writer, rejections, now);
             }
-            rejections.forEach(rejection -> PlaceTable.keep(pipeline, rejection));
+            PlaceTable.dateNewPlaces(pipeline, rejections);
             return takeBackErased(pipeline, rejections);
         });
         return erased.get();
@@ -330,7 +332,7 @@ public class RejectionStore {
     }
 
     private Rows<NewRejection> toRows(List<NewRejection> rejections, Instant now) {
-        return new Rows<>(TABLE, rejections, "id", NewRejection::id)
+        return PlaceTable.withPlaces(new Rows<>(TABLE, rejections, "id", NewRejection::id))
                 .column("first_seen_at", OffsetDateTime.class, each -> SqlValues.timestamp(each.firstSeenAt()))
                 // Inserted with its final value, so that a following COUNT_DELIVERY changes no index.
                 .column("last_seen_at", OffsetDateTime.class, each -> SqlValues.timestamp(each.lastSeenAt(now)))

@@ -76,19 +76,13 @@ public class DismissalService implements JobKind<RejectionFilter> {
      * @param related other rejections of the same input for the same consumer; closed ones are skipped
      */
     public Rejection dismiss(UUID id, List<UUID> related, String operator, String reason) {
-        // Sorted, so that two operators who dismiss the same rejections lock them in the same order.
-        List<UUID> ids = Stream.concat(Stream.of(id), related.stream()).sorted().toList();
+        List<UUID> ids = Stream.concat(Stream.of(id), related.stream()).toList();
         boolean wasUnhandled =
                 rejections.findById(id).filter(Rejection::isUnhandled).isPresent();
         boolean wasOpen = database.inWriteTransaction(() -> {
-            boolean isDismissed = false;
-            for (UUID each : ids) {
-                if (openRejections.dismiss(List.of(each)) > 0) {
-                    audit.add(operator, "dismiss", Replayer.path(each), reason, "dismissed");
-                    isDismissed = true;
-                }
-            }
-            return isDismissed;
+            List<UUID> dismissed = openRejections.dismiss(ids);
+            dismissed.forEach(each -> audit.add(operator, "dismiss", Replayer.path(each), reason, "dismissed"));
+            return !dismissed.isEmpty();
         });
         Rejection rejection = rejections.findById(id).orElseThrow(() -> ProblemException.notFound("rejection"));
         if (!wasOpen) {
@@ -168,8 +162,8 @@ public class DismissalService implements JobKind<RejectionFilter> {
                 .read(paging);
         return Step.fromPage(page, Rejection::id, found -> {
             List<UUID> open =
-                    openRejections.lockOpen(found).stream().map(Rejection::id).toList();
-            int dismissed = openRejections.dismiss(open);
+                    openRejections.dismiss(found.stream().map(Rejection::id).toList());
+            int dismissed = open.size();
             if (dismissed > 0) {
                 UUID entry =
                         audit.add(job.operator(), "dismiss", "/rejections", job.reason(), dismissed + " dismissed");

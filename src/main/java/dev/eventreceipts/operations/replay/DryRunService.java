@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -82,7 +83,10 @@ public class DryRunService {
      * @return one dry run for each rejection, in the same order
      */
     public List<DryRun> tryReplay(List<Rejection> rejections) {
-        return run(readForReplay(rejections));
+        Contracts snapshot = contracts.fresh();
+        return run(rejections.stream()
+                .map(rejection -> readForReplay(rejection, snapshot))
+                .toList());
     }
 
     /** Like {@link #tryReplay(List)}, but keeps only one slice of the dry runs in memory. */
@@ -93,14 +97,15 @@ public class DryRunService {
     /** Reads the inputs in order, and passes them on whenever they reach {@link Candidate#SLICE_WEIGHT}. */
     void forEachSlice(
             List<Rejection> rejections,
-            Function<List<Rejection>, List<StoredInput>> read,
+            BiFunction<Rejection, Contracts, StoredInput> read,
             Consumer<List<StoredInput>> action) {
+        Contracts snapshot = contracts.fresh();
         Iterator<Rejection> remaining = rejections.iterator();
         while (remaining.hasNext()) {
             List<StoredInput> slice = new ArrayList<>();
             long weight = 0;
             while (remaining.hasNext() && weight < Candidate.SLICE_WEIGHT) {
-                StoredInput input = read.apply(List.of(remaining.next())).getFirst();
+                StoredInput input = read.apply(remaining.next(), snapshot);
                 slice.add(input);
                 weight += input.validEvents().stream()
                         .mapToLong(Candidate::weight)
@@ -111,19 +116,16 @@ public class DryRunService {
     }
 
     /**
-     * Reads the inputs with the verdicts of the consumers that a replay delivers to: the consumer that has rejected the
+     * Reads an input with the verdicts of the consumers that a replay delivers to: the consumer that has rejected the
      * event, and the consumers that have subscribed to its type since. A consumer that {@linkplain #lacksRequest lacks
      * the request} is left out.
      */
-    List<StoredInput> readForReplay(List<Rejection> rejections) {
-        Contracts snapshot = contracts.fresh();
-        return rejections.stream()
-                .map(rejection -> read(
-                        rejection,
-                        snapshot,
-                        event -> verdictsInReplay(rejection, event, snapshot)
-                                .filter(verdict -> !lacksRequest(rejection, verdict.consumer(), snapshot))))
-                .toList();
+    StoredInput readForReplay(Rejection rejection, Contracts snapshot) {
+        return read(
+                rejection,
+                snapshot,
+                event -> verdictsInReplay(rejection, event, snapshot)
+                        .filter(verdict -> !lacksRequest(rejection, verdict.consumer(), snapshot)));
     }
 
     /**
@@ -158,8 +160,12 @@ public class DryRunService {
     List<StoredInput> readForOwnConsumer(List<Rejection> rejections) {
         Contracts snapshot = contracts.fresh();
         return rejections.stream()
-                .map(rejection -> read(rejection, snapshot, event -> ownVerdicts(rejection, event, snapshot)))
+                .map(rejection -> readForOwnConsumer(rejection, snapshot))
                 .toList();
+    }
+
+    StoredInput readForOwnConsumer(Rejection rejection, Contracts snapshot) {
+        return read(rejection, snapshot, event -> ownVerdicts(rejection, event, snapshot));
     }
 
     /**
@@ -187,13 +193,15 @@ public class DryRunService {
                     input.validEvents().stream().map(_ -> results.next()).toList();
             runs.add(new DryRun(input, own, recordings));
         }
-        runs.forEach(this::markStoredRejections);
+        markStoredRejections(runs);
         return runs;
     }
 
-    /** Looks up which of a dry run's rejections by other consumers are stored, and tells the dry run. */
-    void markStoredRejections(DryRun run) {
-        run.markAsStored(rejectionStore.findUnresolved(run.rejectedByOthers()));
+    /** Looks up which of the dry runs' rejections by other consumers are stored, and tells the dry runs. */
+    void markStoredRejections(List<DryRun> runs) {
+        Set<UUID> stored = rejectionStore.findUnresolved(
+                runs.stream().flatMap(run -> run.rejectedByOthers().stream()).toList());
+        runs.forEach(run -> run.markAsStored(stored));
     }
 
     private StoredInput read(Rejection rejection, Contracts snapshot, Function<ValidEvent, Stream<Verdict>> evaluate) {

@@ -197,8 +197,11 @@ class EventReplayer {
 
     /** Predicts the result of {@link #replay}, and writes nothing. */
     List<Item> findUnprocessed(MergedPage page, ConsumerContract consumer, Contracts snapshot) {
-        List<Item> unprocessed = dryRun(page, consumer, snapshot).stream()
-                .filter(this::isUnprocessed)
+        List<Item> items = dryRun(page, consumer, snapshot);
+        Set<UUID> withoutData = ledgerQueries.findWithoutData(
+                items.stream().filter(Item::lacksMessage).map(Item::receiptId).toList());
+        List<Item> unprocessed = items.stream()
+                .filter(item -> isUnprocessed(item, withoutData))
                 .filter(item ->
                         !consumer.forwards() || item.candidate.delivery().request() != null)
                 .toList();
@@ -223,15 +226,14 @@ class EventReplayer {
                 .collect(Collectors.toSet());
     }
 
-    private boolean isUnprocessed(Item item) {
+    private static boolean isUnprocessed(Item item, Set<UUID> withoutData) {
         if (item.result().erased()) {
             return false;
         }
         if (item.isRejected() || item.result().hasEffect()) {
             return true;
         }
-        return item.lacksMessage()
-                && ledgerQueries.findWithoutData(List.of(item.receiptId())).isEmpty();
+        return item.lacksMessage() && !withoutData.contains(item.receiptId());
     }
 
     /** The consumer's rejections of these events, by {@link Ids#lowest(UUID)}. */

@@ -10,6 +10,7 @@ import dev.eventreceipts.operations.replay.EventReplayer.Item;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
 import dev.eventreceipts.operations.replay.StoredEventReader.MergedPage;
 import dev.eventreceipts.support.audit.AuditItemTable;
+import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.job.Job;
 import dev.eventreceipts.support.job.JobKind;
@@ -45,6 +46,7 @@ class ReplayJobKind implements JobKind<Selection> {
     private final ContractRegistry contracts;
     private final DatabaseClock clock;
     private final AuditItemTable auditItems;
+    private final boolean isUrgent;
 
     ReplayJobKind(
             RejectionRepository rejections,
@@ -53,7 +55,9 @@ class ReplayJobKind implements JobKind<Selection> {
             EventReplayer eventReplayer,
             ContractRegistry contracts,
             DatabaseClock clock,
-            AuditItemTable auditItems) {
+            AuditItemTable auditItems,
+            Database database) {
+        this.isUrgent = !database.dialect().writersTakeTurns();
         this.rejections = rejections;
         this.eventReader = eventReader;
         this.replayer = replayer;
@@ -71,6 +75,12 @@ class ReplayJobKind implements JobKind<Selection> {
     @Override
     public Class<Selection> selectionType() {
         return Selection.class;
+    }
+
+    /** The job's rate protects deliveries. Where writers take turns, they also need the pauses between its steps. */
+    @Override
+    public boolean isUrgent() {
+        return isUrgent;
     }
 
     @Override

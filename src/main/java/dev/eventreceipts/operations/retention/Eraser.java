@@ -25,20 +25,23 @@ import dev.eventreceipts.support.database.FreeTexts;
 import dev.eventreceipts.support.host.Deadline;
 import dev.eventreceipts.support.job.JobRetention;
 import dev.eventreceipts.support.query.CappedCount;
+import dev.eventreceipts.support.query.Conditions;
+import dev.eventreceipts.support.query.Paging;
 import jakarta.persistence.EntityManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -53,7 +56,7 @@ class Eraser {
     /** The key from which the search of a table starts, because tables are read in descending order of their keys. */
     static final UUID HIGHEST_KEY = new UUID(-1, -1);
 
-    /** The most events or rejections that one query returns. It returns fewer if their payloads are large. */
+    /** How many rows one query returns at most if it must read their payloads to measure them. */
     private static final int LARGE_ROWS = 25;
 
     private static final int SMALL_ROWS = 1_000;
@@ -258,7 +261,7 @@ class Eraser {
             return null;
         }
         List<StoredEvent> rows = criterion.subject() != null
-                ? ledgerErasure.findEventsOfSubjectBefore(criterion.subject(), before, LARGE_ROWS)
+                ? ledgerErasure.findEventsOfSubjectBefore(criterion.subject(), before, Paging.MAX_LIMIT)
                 : ledgerErasure.findEventsBefore(before, LARGE_ROWS);
         List<UUID> matching = new ArrayList<>();
         int searched = searchRows(rows, deadline, event -> {
@@ -313,9 +316,21 @@ class Eraser {
      * a batch. That is affordable, because the total size of the stored rejections is limited.
      */
     private @Nullable UUID searchRejections(UUID before, Findings found, Supplier<Deadline> deadline) {
-        List<UUID> ids = rejectionRetention.findIdsBefore(before, LARGE_ROWS);
-        int searched = searchRows(ids, deadline, id -> addRejection(id, found));
-        return lastKey(ids, searched, LARGE_ROWS, id -> id);
+        List<UUID> ids = rejectionRetention.findIdsBefore(before, Paging.MAX_LIMIT);
+        if (ids.isEmpty()) {
+            return null;
+        }
+        Map<UUID, Rejection> page = new HashMap<>();
+        for (Rejection rejection : rejections.findBy(
+                Conditions.<Rejection>idIn(ids), query -> query.project("input").all())) {
+            entities.detach(rejection); // Otherwise, the step's transaction would keep all inputs in memory.
+            page.put(rejection.id(), rejection);
+        }
+        int searched = searchRows(
+                ids,
+                deadline,
+                id -> Optional.ofNullable(page.get(id)).ifPresent(rejection -> addRejection(rejection, found)));
+        return ids.get(searched - 1);
     }
 
     /**
@@ -338,29 +353,33 @@ class Eraser {
 
     private void addRejection(UUID id, Findings found) {
         rejections.findById(id).ifPresent(rejection -> {
-            entities.detach(rejection); // Otherwise, the step's transaction would keep all inputs in memory.
-            boolean matches =
-                    found.criterion.newMatcher(rejection.delivery()).test(rejection.delivery(), rejection.event());
-            List<Delivery> batch = rejection.isValidEvent() ? List.of() : reader.splitBatch(rejection.delivery());
-            if (matches && batch.isEmpty()) {
-                addRejected(rejection, reader.read(rejection.delivery()), rejection.event(), found);
-            }
-            BiPredicate<Delivery, EventSummary> itemMatcher = found.criterion.newMatcher(rejection.delivery());
-            for (Delivery item : batch) {
-                ReadResult read = reader.read(item);
-                EventSummary event = read instanceof ReadResult.Invalid invalid
-                        ? invalid.event()
-                        : read.events().getFirst().event().summary();
-                if (itemMatcher.test(item, event)) {
-                    addRejected(rejection, read, event, found);
-                    matches = true;
-                }
-            }
-            if (matches || rejection.receipts().stream().anyMatch(found.criterion::namesEventOf)) {
-                found.rejections.put(rejection.id(), rejection.resolution());
-                found.tombstones.add(rejection.id());
-            }
+            entities.detach(rejection);
+            addRejection(rejection, found);
         });
+    }
+
+    private void addRejection(Rejection rejection, Findings found) {
+        boolean matches =
+                found.criterion.newMatcher(rejection.delivery()).test(rejection.delivery(), rejection.event());
+        List<Delivery> batch = rejection.isValidEvent() ? List.of() : reader.splitBatch(rejection.delivery());
+        if (matches && batch.isEmpty()) {
+            addRejected(rejection, reader.read(rejection.delivery()), rejection.event(), found);
+        }
+        BiPredicate<Delivery, EventSummary> itemMatcher = found.criterion.newMatcher(rejection.delivery());
+        for (Delivery item : batch) {
+            ReadResult read = reader.read(item);
+            EventSummary event = read instanceof ReadResult.Invalid invalid
+                    ? invalid.event()
+                    : read.events().getFirst().event().summary();
+            if (itemMatcher.test(item, event)) {
+                addRejected(rejection, read, event, found);
+                matches = true;
+            }
+        }
+        if (matches || rejection.receipts().stream().anyMatch(found.criterion::namesEventOf)) {
+            found.rejections.put(rejection.id(), rejection.resolution());
+            found.tombstones.add(rejection.id());
+        }
     }
 
     private void addRejected(Rejection rejection, ReadResult read, EventSummary event, Findings found) {
@@ -404,7 +423,9 @@ class Eraser {
                 found.redactions.add(() -> each.table().redact(row, found.criterion::redact));
             }
         });
-        return lastKey(rows, searched, SMALL_ROWS, TextOfTable::id);
+        return searched == rows.size() && searched < SMALL_ROWS
+                ? null
+                : rows.get(searched - 1).id();
     }
 
     /**
@@ -422,10 +443,5 @@ class Eraser {
             }
         }
         return searched;
-    }
-
-    /** Returns the key of the last row that was searched; null if that was the last row of the table. */
-    private static <T> @Nullable UUID lastKey(List<T> rows, int searched, int limit, Function<T, UUID> key) {
-        return searched == rows.size() && searched < limit ? null : key.apply(rows.get(searched - 1));
     }
 }

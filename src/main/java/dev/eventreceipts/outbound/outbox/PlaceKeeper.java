@@ -5,16 +5,22 @@ import dev.eventreceipts.core.ledger.MessageTable.NewMessage;
 import dev.eventreceipts.core.rejection.PlaceTable;
 import dev.eventreceipts.core.rejection.PlaceTable.Place;
 import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.outbound.outbox.MessageUpdater.Waiting;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.SqlValues;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
@@ -59,47 +65,81 @@ public class PlaceKeeper implements PlaceTable.Listener {
     @Override
     public void beforeClosing(List<UUID> rejections) {
         List<Place> closing = places.lockHolding(rejections);
-        List<Place> ofEvents =
-                places.findOfEvents(closing.stream().map(Place::rejection).toList());
+        Map<UUID, List<Place>> byEvent =
+                findPlacesOfEvents(closing.stream().map(Place::rejection).toList());
+        Map<Place, List<Place>> offers = new HashMap<>();
         for (Place place : closing) {
-            handOver(
-                    ofEvents,
-                    place.rejection(),
+            offer(
+                    offers,
+                    byEvent.get(Ids.lowest(place.rejection())),
                     Objects.requireNonNull(place.key()),
                     other -> Objects.equals(other.key(), place.key()));
         }
+        handOver(offers);
         wake(closing);
     }
 
     /** Gives the messages of a replay the places of their rejections, even of those that hold no key. */
     void afterReplay(List<NewMessage> strict) {
-        List<Place> ofEvents =
-                places.findOfEvents(strict.stream().map(NewMessage::receipt).toList());
+        Map<UUID, List<Place>> byEvent =
+                findPlacesOfEvents(strict.stream().map(NewMessage::receipt).toList());
+        Map<Place, List<Place>> offers = new HashMap<>();
         for (NewMessage message : strict) {
             UUID key = OutboxMessageTable.orderingKeyOf(
                     message, Objects.requireNonNull(message.verdict().key()));
-            wake(handOver(
-                    ofEvents,
-                    message.receipt(),
+            offer(
+                    offers,
+                    byEvent.get(Ids.lowest(message.receipt())),
                     key,
-                    place -> message.consumer().equals(place.consumer())));
+                    place -> message.consumer().equals(place.consumer()));
+        }
+        wake(handOver(offers));
+    }
+
+    /** The open places by {@link Ids#lowest(UUID)}. An event has several if a retry was rejected for another reason. */
+    private Map<UUID, List<Place>> findPlacesOfEvents(List<UUID> events) {
+        return places.findOfEvents(events).stream()
+                .collect(Collectors.groupingBy(place -> Ids.lowest(place.rejection())));
+    }
+
+    /** Offers the earliest of an event's matching places, in this key, in exchange for all of them. */
+    private static void offer(
+            Map<Place, List<Place>> offers, @Nullable List<Place> ofEvent, UUID key, Predicate<Place> matches) {
+        List<Place> own =
+                ofEvent == null ? List.of() : ofEvent.stream().filter(matches).toList();
+        if (!own.isEmpty()) {
+            offers.put(own.getFirst().withKey(key), own);
         }
     }
 
-    /**
-     * Moves an event's waiting message to the earliest of the event's matching places, and returns those if it has. An
-     * event has several if a retry was rejected for another reason.
-     */
-    private List<Place> handOver(List<Place> candidates, UUID event, UUID key, Predicate<Place> matches) {
-        List<Place> own = candidates.stream()
-                .filter(place -> Ids.lowest(place.rejection()).equals(Ids.lowest(event)))
-                .filter(matches)
-                .toList();
-        if (own.isEmpty() || !updates.moveTo(own.getFirst(), key)) {
+    /** Moves waiting messages to the places that their events offer, and returns the places that were given up. */
+    private List<Place> handOver(Map<Place, List<Place>> offers) {
+        if (offers.isEmpty()) {
             return List.of();
         }
-        places.giveUp(own);
-        return own;
+        Map<UUID, List<Waiting>> waiting =
+                updates
+                        .lockWaitingOf(
+                                offers.keySet().stream().map(Place::rejection).toList())
+                        .stream()
+                        .collect(Collectors.groupingBy(message -> Ids.lowest(message.id())));
+        Map<UUID, Place> moves = new HashMap<>();
+        List<Place> givenUp = new ArrayList<>();
+        offers.forEach((place, own) -> {
+            for (Waiting message : waiting.getOrDefault(Ids.lowest(place.rejection()), List.of())) {
+                if (message.belongsTo(place)) {
+                    moves.merge(
+                            message.id(),
+                            place,
+                            BinaryOperator.minBy(
+                                    Comparator.comparing(Place::arrivedAt).thenComparing(Place::index)));
+                    givenUp.addAll(own);
+                }
+            }
+        });
+        updates.moveTo(moves);
+        places.giveUp(givenUp);
+        return givenUp;
     }
 
     private void wake(List<Place> ended) {
@@ -107,13 +147,25 @@ public class PlaceKeeper implements PlaceTable.Listener {
     }
 
     /**
-     * Whether an event that arrived after this rejection has already run in the key, or is about to. The consumer
-     * releases no further message until the caller's transaction has ended.
+     * Finds the rejections in whose key an event that arrived later has already run, or is about to. Their consumers
+     * release no further message until the caller's transaction has ended.
      */
-    public boolean isOvertaken(Rejection rejection, UUID key) {
-        sequencer.lock(Objects.requireNonNull(rejection.consumer()));
-        Map<UUID, Place> stored = findPlaces(List.of(rejection.id()));
-        return !findOvertaken(List.of(toPlace(rejection, key, stored)), stored).isEmpty();
+    public Set<UUID> findOvertaken(Map<Rejection, UUID> keys) {
+        if (keys.isEmpty()) {
+            return Set.of();
+        }
+        keys.keySet().stream()
+                .map(rejection -> Objects.requireNonNull(rejection.consumer()))
+                .distinct()
+                .sorted()
+                .forEach(sequencer::lock);
+        Map<UUID, Place> stored =
+                findPlaces(keys.keySet().stream().map(Rejection::id).toList());
+        return findOvertaken(
+                keys.entrySet().stream()
+                        .map(each -> toPlace(each.getKey(), each.getValue(), stored))
+                        .toList(),
+                stored);
     }
 
     /**

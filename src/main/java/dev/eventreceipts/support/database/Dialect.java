@@ -159,15 +159,15 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
         return tableForJoin(table, "id", key);
     }
 
-    /** Finds the values of a table's primary key {@code id} that lie in any of the ranges. */
-    List<UUID> findKeys(JdbcTemplate jdbc, String table, List<KeyRange> ranges);
+    /** Finds the values of a table's primary key that lie in any of the ranges. */
+    List<UUID> findKeys(JdbcTemplate jdbc, String table, String key, List<KeyRange> ranges);
 
     /**
      * Matches the entities whose keys {@link #findKeys} finds. Where round trips cost time, the condition finds them
      * within its own statement.
      */
     default <T> Specification<T> hasKeyIn(JdbcTemplate jdbc, String table, List<KeyRange> ranges) {
-        List<UUID> keys = findKeys(jdbc, table, ranges);
+        List<UUID> keys = findKeys(jdbc, table, "id", ranges);
         return (row, _, _) -> row.get("id").in(keys);
     }
 

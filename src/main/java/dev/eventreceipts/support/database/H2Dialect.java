@@ -229,8 +229,8 @@ final class H2Dialect implements Dialect {
     }
 
     @Override
-    public List<UUID> findKeys(JdbcTemplate jdbc, String table, List<KeyRange> ranges) {
-        String select = "select id from " + table + " where id between ? and ?";
+    public List<UUID> findKeys(JdbcTemplate jdbc, String table, String key, List<KeyRange> ranges) {
+        String select = "select %2$s from %1$s where %2$s between ? and ?".formatted(table, key);
         return ranges.stream()
                 .flatMap(range -> jdbc.queryForList(select, UUID.class, range.lowest(), range.highest()).stream())
                 .toList();

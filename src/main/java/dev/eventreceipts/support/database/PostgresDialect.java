@@ -32,6 +32,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.StringUtils;
 
 /**
  * PostgreSQL 13 to 19. Any number of transactions may write at the same time.
@@ -364,9 +365,19 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
         for (Rows.Column<T> column : rows.valueColumns()) {
             // Without coalesce, Citus 13 takes "set column = array[index]" for an assignment to an element, and
             // crashes.
-            values.add("coalesce((%s)[width_bucket(%s, ?::uuid array)])"
-                    .formatted(column.arrayPlaceholder(), rows.keyColumn()));
-            parameters.add(SqlValues.array(column.type(), rows.values(column)));
+            String element = "coalesce((%s)[width_bucket(%s, ?::uuid array)])";
+            if (column.type() == UUID[].class) { // An element cannot be an array itself, so it travels as text.
+                values.add("string_to_array(%s, ',')::uuid array"
+                        .formatted(element.formatted("?::varchar array", rows.keyColumn())));
+                parameters.add(SqlValues.array(
+                        String.class,
+                        rows.values(column).stream()
+                                .map(ids -> StringUtils.arrayToCommaDelimitedString((UUID[]) ids))
+                                .toList()));
+            } else {
+                values.add(element.formatted(column.arrayPlaceholder(), rows.keyColumn()));
+                parameters.add(SqlValues.array(column.type(), rows.values(column)));
+            }
             parameters.add(keys);
         }
         parameters.add(keys);
@@ -394,9 +405,9 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     }
 
     @Override
-    public List<UUID> findKeys(JdbcTemplate jdbc, String table, List<KeyRange> ranges) {
+    public List<UUID> findKeys(JdbcTemplate jdbc, String table, String key, List<KeyRange> ranges) {
         return jdbc.query(
-                selectKeysSql(table),
+                selectKeysSql(table, key),
                 SqlValues.ID,
                 SqlValues.ids(ranges.stream().map(KeyRange::lowest).toList()),
                 SqlValues.ids(ranges.stream().map(KeyRange::highest).toList()));
@@ -410,7 +421,7 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
             return criteria.equal(
                     row.get("id"),
                     criteria.sql(
-                            "any(array(" + selectKeysSql(table) + "))",
+                            "any(array(" + selectKeysSql(table, "id") + "))",
                             UUID.class,
                             criteria.value(toArrayText(ranges.stream().map(KeyRange::lowest))),
                             criteria.value(toArrayText(ranges.stream().map(KeyRange::highest)))));
@@ -425,9 +436,9 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
      * Reads all ranges with one query. The subqueries hide the number of ranges from the planner, and the limit caps
      * its estimate of rows, because a high estimate of either would start the JIT compiler.
      */
-    private static String selectKeysSql(String table) {
+    private static String selectKeysSql(String table, String key) {
         return """
-                select id from unnest((select ?::uuid array), (select ?::uuid array)) as ranges (lowest, highest),
-                    lateral (select id from %s where id between lowest and highest order by id limit 1000) as found""".formatted(table);
+                select %2$s from unnest((select ?::uuid array), (select ?::uuid array)) as ranges (lowest, highest),
+                    lateral (select %2$s from %1$s where %2$s between lowest and highest order by %2$s limit 1000) as found""".formatted(table, key);
     }
 }

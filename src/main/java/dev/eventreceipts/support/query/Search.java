@@ -54,7 +54,7 @@ public final class Search<T> {
      */
     public static final long MAX_PAYLOAD_BYTES = 256 * 1024;
 
-    /** How many rows with payloads one statement measures. H2 reads a payload to measure it. */
+    /** How many rows with payloads the first statement of a page measures. H2 reads a payload to measure it. */
     public static final int PAYLOADS_MEASURED = 25;
 
     private static final Duration TIME_LIMIT = Duration.ofMillis(500);
@@ -253,7 +253,9 @@ public final class Search<T> {
     private @Nullable Position fill(List<Row> page, int size, Slice slice, Position start) {
         Position last = start;
         while (!isFull(page, size)) {
-            int wanted = Math.min(size - page.size(), payload == null ? size : PAYLOADS_MEASURED);
+            // If these rows have not filled the page, the next ones are probably small too.
+            int measured = payload == null || page.size() >= PAYLOADS_MEASURED ? size : PAYLOADS_MEASURED;
+            int wanted = Math.min(size - page.size(), measured);
             List<Row> rows = findRowsOf(slice, filter.and(isAfter(last)), wanted + 1);
             int added = 0;
             while (added < Math.min(wanted, rows.size()) && !isFull(page, size)) {

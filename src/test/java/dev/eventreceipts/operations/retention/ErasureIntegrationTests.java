@@ -1,4 +1,5 @@
 package dev.eventreceipts.operations.retention;
+import dev.eventreceipts.core.rejection.RejectionRetention;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -626,8 +627,9 @@ class ErasureIntegrationTests {
 
         @Test
         void slowFirstRowDoesNotUseUpTheTimeOfASearch() {
+            String name = newName();
             for (int i = 0; i < 2; i++) {
-                send(ReceiverClient.newId(), "unknown", "charge", stripe("somebody else"));
+                send(ReceiverClient.newId(), "unknown", "charge", stripe(name));
             }
             Duration time = Duration.ofMillis(500);
             Eraser eraser = running.bean(Eraser.class);
@@ -642,10 +644,12 @@ class ErasureIntegrationTests {
             });
             ReflectionTestUtils.setField(eraser, "rejections", slowAtFirst.getProxy());
             try {
-                var found = new Eraser.Findings(Criterion.from(Erasure.Scope.byText(newName())));
-                eraser.search(Eraser.Table.REJECTIONS, Eraser.HIGHEST_KEY, found, time, 100);
+                var found = new Eraser.Findings(Criterion.from(Erasure.Scope.byText(name)));
+                UUID reached = eraser.search(Eraser.Table.REJECTIONS, Eraser.HIGHEST_KEY, found, time, 100);
 
-                assertThat(rowsRead).hasValueGreaterThan(1);
+                List<UUID> firstRow = running.bean(RejectionRetention.class).findIdsBefore(Eraser.HIGHEST_KEY, 1);
+                assertThat(rowsRead).hasPositiveValue();
+                assertThat(reached).isNotEqualTo(firstRow.getFirst());
             } finally {
                 ReflectionTestUtils.setField(eraser, "rejections", rejections);
             }
