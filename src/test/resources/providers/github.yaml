@@ -1,7 +1,7 @@
 title: GitHub
 secret: webhook secret
 subject: the issue, pull request, comment, ref or other object; otherwise the repository or account
-withoutTime: pushes, refs, labels, members and other events without a time of change
+withoutTime: refs, labels, members and other events without a time of change
 compared: the examples of octokit/webhooks
 examples:
   - evidence: signed by npm package @octokit/webhooks-methods 6.0.0
@@ -53,6 +53,17 @@ cases:
       - headers: { X-GitHub-Event: "status", X-GitHub-Delivery: "made-up-109" }
         body: '{"sha":"abc123","context":"build","updated_at":"2026-01-01T00:00:01Z","repository":{"full_name":"made-up/shop"}}'
         expect: { subject: "made-up/shop#abc123/build", outcome: "superseded" }
+  - name: an older push does not win, and no other event has its time
+    requests:
+      - headers: { X-GitHub-Event: "push", X-GitHub-Delivery: "made-up-190" }
+        body: '{"ref":"refs/heads/late","after":"b","repository":{"full_name":"made-up/shop","pushed_at":1767225609}}'
+        expect: { subject: "made-up/shop#refs/heads/late", time: "2026-01-01T00:00:09Z" }
+      - headers: { X-GitHub-Event: "push", X-GitHub-Delivery: "made-up-191" }
+        body: '{"ref":"refs/heads/late","after":"a","repository":{"full_name":"made-up/shop","pushed_at":1767225601}}'
+        expect: { subject: "made-up/shop#refs/heads/late", time: "2026-01-01T00:00:01Z", outcome: "superseded" }
+      - headers: { X-GitHub-Event: "create", X-GitHub-Delivery: "made-up-192" }
+        body: '{"ref":"other","ref_type":"branch","repository":{"full_name":"made-up/shop","pushed_at":"2026-01-01T00:00:01Z"}}'
+        expect: { subject: "made-up/shop#other", time: "" }
   - name: a push and a check run
     requests:
       - headers: { X-GitHub-Event: "push", X-GitHub-Delivery: "made-up-110" }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the page of a consumer shows.
  *
- * @param decided how many messages the operator's decision has just changed; null without a decision
+ * @param watching whether the operator waits for the effect of a decision, so that the page reloads itself sooner
  * @param inBackground whether that decision goes on in the background
  * @param list null if the page shows the summary by cause instead
  * @param revisions the newest first
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 record ConsumerPageModel(
         String id,
         BacklogView view,
-        @Nullable Integer decided,
+        boolean watching,
         boolean inBackground,
         boolean isResending,
         @Nullable MessageList list,
@@ -38,7 +38,7 @@ record ConsumerPageModel(
         if (backlog.counts().onTheWay().value() == 0) {
             return RefreshTrigger.after(null, view.seenAt());
         }
-        return decided != null || view.isSendingNow()
+        return watching || view.isSendingNow()
                 ? RefreshTrigger.SOON
                 : RefreshTrigger.after(backlog.paused() ? null : backlog.nextAttemptAt(), view.seenAt());
     }

@@ -91,6 +91,26 @@ record EventPageModel(
         return onTheWay.isEmpty() ? null : RefreshTrigger.after(nextAttemptAt, seenAt);
     }
 
+    /** Whether the opened rejection's last replay still says something about the next one. */
+    public boolean showsLastTry() {
+        return opened != null
+                && opened.isOpen()
+                && opened.lastTryReason() != null
+                && (opened.isOvertaken()
+                        || rejectedContents.stream()
+                                .flatMap(content -> content.rejections.stream())
+                                .noneMatch(open ->
+                                        open.isCauseGone && open.rejection.id().equals(opened.id())));
+    }
+
+    /** The page of the opened rejection's incident. */
+    public String incidentPath() {
+        Rejection shown = Objects.requireNonNull(opened);
+        return new IncidentCause(
+                        shown.reason(), shown.consumer(), shown.event().type(), shown.schemaVersion(), shown.producer())
+                .path("");
+    }
+
     /** The name of the producer, or else the event's source. */
     public String sender() {
         return Stream.of(outcomes.getFirst().producer(), event().source())

@@ -127,6 +127,7 @@ class RejectedContentFinder {
     /** A replay cannot help if the input was too large to store, or if it is wrong and would be rejected again. */
     private boolean mayReplay(Rejection rejection, Violation why) {
         return !why.reason().isTooLarge()
+                && !why.reason().isConflict()
                 && !rejectionGroups.fixedBy(why.code(), rejection.producer()).isProducer();
     }
 }

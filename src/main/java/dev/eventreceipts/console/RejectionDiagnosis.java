@@ -4,6 +4,7 @@ import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.cloudevent.StrictJson;
+import dev.eventreceipts.core.cloudevent.UnlabelledJson;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.rejection.Rejection;
@@ -83,7 +84,7 @@ class RejectionDiagnosis {
             consumer.map(contract -> PayloadComparison.fieldsByPointer(contract, event))
                     .ifPresent(fields -> fields.forEach((pointer, field) -> pointers.put(field, pointer)));
             value = pointers.containsKey(name)
-                    ? event.json().at(pointers.get(name)).toString()
+                    ? UnlabelledJson.read(event).at(pointers.get(name)).toString()
                     : "";
         } else if (value.isEmpty() && !name.isEmpty()) {
             JsonNode body = Objects.requireNonNullElse(StrictJson.parse(input.body()), MissingNode.getInstance());

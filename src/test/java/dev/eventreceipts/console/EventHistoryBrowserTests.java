@@ -99,6 +99,10 @@ class EventHistoryBrowserTests {
     void conflictThatWasRecordedAsNewStaysClosedAndBothPagesLinkToEachOther() {
         sendPayment(100);
         String conflict = sendPayment(200).at("/rejection");
+        open(conflict);
+        assertThat(text(".rejected-content form"))
+                .contains("Record as a new event")
+                .doesNotContain("Replay for");
         String newId = ada.postJson(conflict + "/record-as-new", REASON).at("/event/id");
 
         sendPayment(200);

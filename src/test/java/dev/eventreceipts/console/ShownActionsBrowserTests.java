@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -27,6 +29,7 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
  * A button acts on what its page shows, and a page says what is true. Each test has a consumer and a type of its own.
@@ -128,7 +131,89 @@ class ShownActionsBrowserTests {
         dismissIncident();
 
         awaitText("h1", "repaired does not accept schema version 4", "closed");
+        assertThat(text("main")).contains("You have dismissed 3 events.");
         assertThat(countOpenRejections("repaired")).isZero();
+    }
+
+    @Test
+    void addressDoesNotTurnOffTheCheckForARepair() {
+        declare("asked", "1");
+        send("asked", "right", 2, PAID);
+        open("/incident?reason=schema-version-not-accepted&schemaVersion=4&consumer=asked&type=asked&repaired=true");
+        declare("asked", "1, 4");
+
+        dismissIncident();
+
+        awaitText("main", "Nothing was dismissed");
+        assertThat(countOpenRejections("asked")).isEqualTo(2);
+        browser.navigate().refresh();
+        assertThat(text("main")).doesNotContain("Nothing was dismissed");
+    }
+
+    @Test
+    void addressReportsNoDecision() {
+        open("/consumer?id=idle&decided=5&watching=true");
+
+        assertThat(text("main")).doesNotContain("Your decision");
+        assertThat(running.client().get("/console/consumer?id=nope&decided=5").status())
+                .isEqualTo(404);
+    }
+
+    @Test
+    void confirmationLeavesOutWhatAColleagueHasDecided() {
+        declare("shared", "4");
+        pauses.pause("shared", "ada", null);
+        send("shared", "shared", 3, PAID);
+        open("/consumer?id=shared&outcome=pending");
+        all("[name=message]").forEach(WebElement::click);
+        String message = running.client().get("/messages?id=shared-0").at("/items/0/href");
+        running.client().postJson(message + "/dismiss", "{\"reason\": \"a colleague\"}");
+
+        find("[name=reason]").sendKeys("a test");
+        button("Dismiss selected").click();
+
+        awaitText("h1", "Dismiss");
+        assertThat(text("h1")).isEqualTo("Dismiss 2 events?");
+    }
+
+    @Test
+    void rejectionNamesItsHoldAndItsIncidentAndForgetsARepairedReplay() {
+        String strict =
+                "{ id: strict, types: [strict], versions: [%s], order: { key: subject, mode: strict }, deliver-to: erp }";
+        CONTRACTS.write("strict", strict.formatted("1"));
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
+        send("strict", "strict", PAID);
+        open("/event?source=urn:strict&id=strict");
+        button("Replay for strict").click();
+        awaitText("main", "The last replay was rejected again");
+        assertThat(text("main")).contains("later events of the same key wait");
+
+        CONTRACTS.write("strict", strict.formatted("1, 4"));
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
+        open("/event?source=urn:strict&id=strict");
+
+        assertThat(text("main")).contains("This cause is gone").doesNotContain("The last replay was rejected again");
+        browser.findElement(By.linkText("See its incident")).click();
+        awaitText("main", "Event type", "strict");
+    }
+
+    @Test
+    void resendRepeatsItsSelectionAndCountsBeyondAThousand() {
+        declare("many", "4");
+        pauses.pause("many", "ada", null);
+        String batch = IntStream.range(0, 1_100).mapToObj("""
+                        {"specversion": "1.0", "id": "%d", "source": "urn:many", "type": "many", "data": {"schemaVersion": 4, "status": "paid"}}"""::formatted).collect(Collectors.joining(",", "[", "]"));
+        running.client().post("/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch);
+        running.bean(JdbcTemplate.class)
+                .update(
+                        "update event_receipts_outbox set state = 'confirmed', due_at = null, result_version = 7 where consumer = 'many'");
+        open("/consumer?id=many&processAgain=true");
+
+        find("[name=resultVersion]").sendKeys("7", Keys.ENTER);
+
+        awaitText("h1", "Resend");
+        assertThat(text("h1")).isEqualTo("Resend 1,100 events?");
+        assertThat(text(".facts")).contains("the beginning", "now", "7");
     }
 
     @Test

@@ -143,7 +143,10 @@ final class EventValidator {
         if (raw.attributes().get("specversion") instanceof String version
                 && !version.isEmpty()
                 && !version.equals("1.0")) {
-            add(Reason.UNSUPPORTED_CONTEXT_VERSION, "The attribute specversion must be exactly 1.0.");
+            add(
+                    Reason.UNSUPPORTED_CONTEXT_VERSION,
+                    "The attribute specversion must be exactly 1.0. If the sender cannot be changed, receive its events as"
+                            + " webhooks, with the definition legacy in the manual's page providers.md.");
         }
     }
 

@@ -22,6 +22,13 @@ public record Header(String name, String value) {
         return new Header(name, encoded.toString());
     }
 
+    /** This header, with its value percent-encoded if it is an attribute. Tomcat reads each byte as one character. */
+    public Header encodedIfAttribute() {
+        return name.regionMatches(true, 0, "ce-", 0, 3)
+                ? encode(name, value.strip().getBytes(StandardCharsets.ISO_8859_1))
+                : this;
+    }
+
     /** Like {@link #encode}, for a value that is text. */
     public static String encodeValue(String value) {
         return encode("", value.getBytes(StandardCharsets.UTF_8)).value();

@@ -6,6 +6,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * A schema version other than 1 in a CloudEvent that names none where the receiver looks. Such an event must not be
@@ -36,10 +37,18 @@ public record StrayVersion(JsonNode version, Place place, String name) {
         return "event-receipts.schema-version." + (place == Place.EXTENSION ? "extension=" : "pointer=/") + name;
     }
 
-    /** @return null if the event names its version, or has no other version than 1 */
+    /**
+     * @return null if the event has no other version than 1, or names its version. If an extension names it, and
+     *     {@link UnlabelledJson} has a version too, that one is returned, so that a consumer can compare them
+     */
     static @Nullable StrayVersion of(ValidEvent event, EventRules.SchemaVersion rules) {
+        String pointer = rules.pointer().toString().replaceFirst("/", "");
         if (event.schemaVersion() != null) {
-            return null;
+            boolean mayHaveTwo = event.isVersionFromExtension() && UnlabelledJson.mayBeIn(event);
+            JsonNode named = mayHaveTwo ? UnlabelledJson.read(event).at(rules.pointer()) : MissingNode.getInstance();
+            return named.isMissingNode() || named.isNull()
+                    ? null
+                    : new StrayVersion(toVersion(named), Place.TEXT, pointer);
         }
         for (Map.Entry<String, Object> extension : event.extensions().entrySet()) {
             if (EXTENSION.matcher(extension.getKey()).matches()) {
@@ -60,8 +69,7 @@ public record StrayVersion(JsonNode version, Place place, String name) {
         JsonNode named = text.at(rules.pointer());
         return isFirst(named)
                 ? amongMembersOf(text, Place.TEXT)
-                : new StrayVersion(
-                        toVersion(named), Place.TEXT, rules.pointer().toString().replaceFirst("/", ""));
+                : new StrayVersion(toVersion(named), Place.TEXT, pointer);
     }
 
     /** Unlike JSON, text may have a byte order mark, and letters that are not in UTF-8. */

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.eventreceipts.core.cloudevent.AttributeSyntax;
 import dev.eventreceipts.core.cloudevent.AvroData;
 import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.cloudevent.StrayVersion;
+import dev.eventreceipts.core.cloudevent.UnlabelledJson;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import dev.eventreceipts.core.schema.JsonSchema;
@@ -284,13 +286,17 @@ public record AcceptedVersion(
     /**
      * The data of an event of this version as JSON.
      *
+     * @param needsValues whether the consumer reads anything in the data. Only then is {@link UnlabelledJson} parsed,
+     *     and only if it names no other version
      * @return a missing node if the data is absent or has another media type; null if it is Avro data that does not
      *     match the schema
      */
     @Nullable
-    JsonNode read(ValidEvent event) {
+    JsonNode read(ValidEvent event, boolean needsValues) {
         if (avro == null || event.data() == null || !AvroData.isAvro(event.datacontenttype())) {
-            return event.json();
+            StrayVersion stray = event.strayVersion();
+            boolean namesOther = stray != null && stray.place() == StrayVersion.Place.TEXT && !covers(stray.version());
+            return needsValues && !namesOther ? UnlabelledJson.read(event) : event.json();
         }
         if (avroId == null) {
             return avro.read(event.data(), 0);

@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.contract;
 
+import dev.eventreceipts.core.cloudevent.UnlabelledJson;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.schema.JsonValues;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Writes the values that a contract reads into an event's data, each at the pointer of its field. */
@@ -46,7 +48,7 @@ public final class AdaptedData {
      */
     public static ValidEvent adapt(
             ValidEvent event, @Nullable ConsumerContract contract, String projection, @Nullable String adaptations) {
-        if (event.json().isMissingNode()) {
+        if (event.json().isMissingNode() && !UnlabelledJson.mayBeIn(event)) {
             return event;
         }
         if (contract != null
@@ -58,7 +60,8 @@ public final class AdaptedData {
     }
 
     private static ValidEvent write(ValidEvent event, String projection, @Nullable String adaptations) {
-        if (adaptations == null) {
+        JsonNode received = adaptations == null ? MissingNode.getInstance() : UnlabelledJson.read(event);
+        if (adaptations == null || received.isMissingNode()) {
             return event;
         }
         JsonNode values = JsonValues.parse(projection);
@@ -69,7 +72,7 @@ public final class AdaptedData {
         List<String> unwritten = new ArrayList<>(pointers.propertyNames());
         unwritten.sort(Comparator.comparingInt(
                 field -> pointers.get(field).asString().length())); // A parent precedes its members.
-        JsonNode data = event.json().deepCopy();
+        JsonNode data = received.deepCopy();
         // The second pass is for a default such as /sum/unit, which fits only once /sum/value has made /sum an object.
         for (int pass = 0; pass < 2; pass++) {
             for (String field : List.copyOf(unwritten)) {
@@ -80,7 +83,9 @@ public final class AdaptedData {
                 }
             }
         }
-        return data.equals(event.json()) ? event : event.withData(JSON.writeValueAsBytes(data), data);
+        // Unlabelled JSON keeps its media type, and is therefore still sent as bytes.
+        JsonNode json = event.json().isMissingNode() ? event.json() : data;
+        return data.equals(received) ? event : event.withData(JSON.writeValueAsBytes(data), json);
     }
 
     /**

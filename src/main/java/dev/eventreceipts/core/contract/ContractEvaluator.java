@@ -2,6 +2,7 @@ package dev.eventreceipts.core.contract;
 
 import dev.eventreceipts.core.cloudevent.AvroData;
 import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.cloudevent.UnlabelledJson;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Violation;
 import java.util.ArrayList;
@@ -68,7 +69,7 @@ final class ContractEvaluator {
             String detail = "%s has no Avro schema for version %s.".formatted(contract.id(), accepted.label());
             return reject(Reason.SCHEMA_VERSION_NOT_ACCEPTED, detail);
         }
-        JsonNode data = accepted.read(event);
+        JsonNode data = accepted.read(event, part.readsData());
         if (data == null) {
             return reject(accepted.avroMismatch());
         }
@@ -148,7 +149,7 @@ final class ContractEvaluator {
      */
     Optional<Ordering.Key> findKeyInRejected(Ordering order) {
         AcceptedVersion accepted = match.accepted();
-        JsonNode data = accepted == null ? event.json() : accepted.read(event);
+        JsonNode data = accepted == null ? UnlabelledJson.read(event) : accepted.read(event, true);
         Map<String, JsonNode> values = new HashMap<>();
         for (Field field : part.reads()) {
             if (order.key().contains(field.name()) || field.name().equals(order.by())) {

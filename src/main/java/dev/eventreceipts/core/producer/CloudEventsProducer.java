@@ -12,7 +12,8 @@ public record CloudEventsProducer(
         @Nullable Duration expectEvery,
         List<String> signingKeys,
         boolean acknowledgesRejected,
-        boolean isInProcess)
+        boolean isInProcess,
+        boolean encodesHeaders)
         implements Producer {
 
     @Override

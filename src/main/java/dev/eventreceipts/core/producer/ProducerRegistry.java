@@ -160,6 +160,11 @@ public class ProducerRegistry {
         return byName.get(name) instanceof CloudEventsProducer producer && producer.acknowledgesRejected();
     }
 
+    /** Whether the producer sends its {@code ce-} headers over HTTP without percent-encoding them. */
+    public boolean sendsRawHeaders(@Nullable String name) {
+        return byName.get(name) instanceof CloudEventsProducer producer && !producer.encodesHeaders();
+    }
+
     /** The URL of each provider that has {@code forward-to}, without a tenant, by the provider's name. */
     public Map<String, String> forwardUrls() {
         Map<String, String> urls = new TreeMap<>();

@@ -68,7 +68,8 @@ class DeliveryController {
             DeliveryMetrics.setProducer(request, producer);
             body.admit();
 
-            DeliveryService.Result result = deliveries.process(toDelivery(producer, request, body.bytes()), arrivedAt);
+            DeliveryService.Result result =
+                    deliveries.process(toDelivery(producers, producer, request, body.bytes()), arrivedAt);
 
             ResponseEntity<Object> response = producers.acknowledgesRejected(producer) && result.isRejectedAndStored()
                     ? DeliveryResponseFactory.acknowledge(result) // 200, for a sender that cannot correct an event
@@ -86,8 +87,13 @@ class DeliveryController {
         }
     }
 
-    static Delivery toDelivery(@Nullable String producer, HttpServletRequest request, byte[] body) {
-        return new Delivery(producer, eventHeaders(request), body).withTrace(TraceContext.read(request::getHeader));
+    static Delivery toDelivery(
+            ProducerRegistry producers, @Nullable String producer, HttpServletRequest request, byte[] body) {
+        List<Header> headers = eventHeaders(request);
+        if (producers.sendsRawHeaders(producer)) {
+            headers.replaceAll(Header::encodedIfAttribute); // The stored input is then read like any other.
+        }
+        return new Delivery(producer, headers, body).withTrace(TraceContext.read(request::getHeader));
     }
 
     private static List<Header> eventHeaders(HttpServletRequest request) {

@@ -2,6 +2,7 @@ package dev.eventreceipts.inbound.delivery;
 
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.inbound.delivery.BodyReader.Body;
 import dev.eventreceipts.inbound.delivery.ProducerAuthentication.PendingSender;
@@ -29,6 +30,7 @@ class EventCheckController {
     private final ProducerAuthentication authentication;
     private final BodyReader bodies;
     private final ContractRegistry contracts;
+    private final ProducerRegistry producers;
     private final ValidationService validation;
     private final RateLimiter rateLimits;
     private final ReceiptBudget budget;
@@ -36,10 +38,12 @@ class EventCheckController {
     EventCheckController(
             ProducerAuthentication authentication,
             BodyReader bodies,
+            ProducerRegistry producers,
             ContractRegistry contracts,
             ValidationService validation,
             RateLimiter rateLimits,
             ReceiptBudget budget) {
+        this.producers = producers;
         this.authentication = authentication;
         this.bodies = bodies;
         this.contracts = contracts;
@@ -59,7 +63,7 @@ class EventCheckController {
         try (Body body = bodies.read(request)) {
             String producer = sender.verify(body.bytes());
             body.admit();
-            return check(DeliveryController.toDelivery(producer, request, body.bytes()));
+            return check(DeliveryController.toDelivery(producers, producer, request, body.bytes()));
         }
     }
 

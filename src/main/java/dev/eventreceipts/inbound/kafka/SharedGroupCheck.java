@@ -62,6 +62,9 @@ class SharedGroupCheck implements HostCheck {
     private static boolean subscribes(ContainerProperties container, String topic) {
         Pattern pattern = container.getTopicPattern();
         return Stream.ofNullable(container.getTopics()).flatMap(Stream::of).anyMatch(topic::equals)
+                || Stream.ofNullable(container.getTopicPartitions())
+                        .flatMap(Stream::of)
+                        .anyMatch(partition -> topic.equals(partition.getTopic()))
                 || (pattern != null && pattern.matcher(topic).matches());
     }
 }

@@ -13,12 +13,14 @@ import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.rejection.RejectionCause;
 import dev.eventreceipts.core.rejection.RejectionQueries;
 import dev.eventreceipts.core.rejection.RejectionQueries.EffectOnOrder;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.core.rejection.UnhandledTypePolicy;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.incident.ForecastService.Change;
 import dev.eventreceipts.operations.replay.RejectionResolver;
 import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.query.Conditions;
 import dev.eventreceipts.support.query.OffsetPaging;
 import dev.eventreceipts.support.query.Page;
 import io.swagger.v3.oas.annotations.media.Schema;
@@ -57,6 +59,7 @@ public class RejectionGroupService implements IncidentDetector {
     private static final int MAX_GROUPS_PER_INCIDENT = 10;
 
     private final RejectionQueries rejectionQueries;
+    private final RejectionRepository rejections;
     private final ProducerRegistry producers;
     private final ContractRegistry contracts;
     private final PresentReasonCache presentReasons;
@@ -72,10 +75,12 @@ public class RejectionGroupService implements IncidentDetector {
 
     RejectionGroupService(
             RejectionQueries rejectionQueries,
+            RejectionRepository rejections,
             ProducerRegistry producers,
             ContractRegistry contracts,
             PresentReasonCache presentReasons,
             DatabaseClock clock) {
+        this.rejections = rejections;
         this.rejectionQueries = rejectionQueries;
         this.producers = producers;
         this.contracts = contracts;
@@ -184,7 +189,7 @@ public class RejectionGroupService implements IncidentDetector {
                 isTooLarge ? IncidentKind.EVENTS_MISSING : IncidentKind.EVENTS_REJECTED,
                 Objects.toString(cause.consumer(), Objects.toString(cause.producer(), "")),
                 incidentOf(cause),
-                title(plain, change),
+                title(cause, plain, change),
                 isTooLarge
                         ? "Raise event-receipts.max-event-size, and let the provider send the webhooks again."
                         : "Rejected events of %s so far: %s.%s%s"
@@ -328,7 +333,7 @@ public class RejectionGroupService implements IncidentDetector {
         return rejectionQueries
                 .countCause(cause, List.of(resolutions))
                 .map(found -> new Group(
-                        title(cause, change),
+                        title(cause, cause, change),
                         fixedBy(Objects.requireNonNullElse(presentReason, cause.reason()), cause.producer()),
                         cause.consumer(),
                         cause.reason(),
@@ -345,8 +350,34 @@ public class RejectionGroupService implements IncidentDetector {
         return new RejectionCause(reason, cause.consumer(), cause.producer(), cause.schemaVersion(), type);
     }
 
-    /** What is true of the cause's events now, in a few words. */
-    private String title(RejectionCause cause, Change change) {
+    /**
+     * What is true of the cause's events now, in a few words. It names their version if other incidents have others.
+     *
+     * @param cause the stored one, with the names that may be shown
+     */
+    private String title(RejectionCause stored, RejectionCause cause, Change change) {
+        String title = describePresentCause(stored, cause, change);
+        long versions = latest.byCause.keySet().stream()
+                .filter(other -> Objects.equals(other.consumer(), cause.consumer())
+                        && Objects.equals(other.producer(), cause.producer()))
+                .map(RejectionCause::schemaVersion)
+                .distinct()
+                .count();
+        String version = "schema version " + cause.schemaVersion();
+        return versions > 1 && cause.schemaVersion() != null && !title.contains(version)
+                ? title + " (" + version + ")"
+                : title;
+    }
+
+    /** Whether the id is reported as missing only because the whole event was sent as the data of binary mode. */
+    private boolean hasWrongContentType(RejectionCause cause) {
+        return cause.reason().equals(Reason.MISSING_ATTRIBUTE.code("id"))
+                && rejectionQueries.findFirstOpen(cause).stream()
+                        .flatMap(id -> rejections.findAll(Conditions.idIn(List.of(id))).stream())
+                        .anyMatch(rejection -> rejection.event().id() != null);
+    }
+
+    private String describePresentCause(RejectionCause stored, RejectionCause cause, Change change) {
         String presentReason = change.presentReason();
         if (presentReason != null) {
             String type = cause.sharesIncidentWithOtherTypes() ? null : cause.type();
@@ -374,7 +405,10 @@ public class RejectionGroupService implements IncidentDetector {
                             fromProducer,
                             Objects.toString(cause.consumer(), "the receiver"));
         }
-        return describeReason(cause);
+        return hasWrongContentType(stored)
+                ? Objects.toString(cause.type(), "Events") + fromProducer
+                        + " must be sent with the Content-Type of a CloudEvent"
+                : describeReason(cause);
     }
 
     static String describeReason(RejectionCause cause) {

@@ -16,6 +16,7 @@ import dev.eventreceipts.outbound.worker.WorkerManager;
 import dev.eventreceipts.support.audit.AuditItemTable;
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.host.Deadline;
 import dev.eventreceipts.support.job.Job;
 import dev.eventreceipts.support.job.JobKind;
 import dev.eventreceipts.support.job.JobRequest;
@@ -27,6 +28,7 @@ import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -77,6 +79,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
     static final String WITHOUT_DATA = "without-data";
 
     private static final int MAX_PAGES_OF_PREVIEW = 5;
+    private static final Duration TIME_TO_COUNT = Duration.ofSeconds(3);
 
     /** The most characters of a selection in the audit log, whose index cannot hold long values. */
     private static final int MAX_AUDITED_QUERY = 2_000;
@@ -136,8 +139,15 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
      * @param withoutData those that cannot be sent, because retention or an erasure has removed their data; with their
      *     events
      * @param isComplete false if there may be more
+     * @param further how many more a resend has counted
+     * @param isCounted false if there may be more than those
      */
-    public record Preview(List<OutboxMessage> messages, List<OutboxMessage> withoutData, boolean isComplete) {
+    public record Preview(
+            List<OutboxMessage> messages,
+            List<OutboxMessage> withoutData,
+            boolean isComplete,
+            int further,
+            boolean isCounted) {
 
         /** How many messages have each consumer, outcome and last result. */
         public Map<String, Long> counts() {
@@ -151,7 +161,7 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
 
         /** How many of the messages a decision would change. A resend leaves out those without data. */
         public int countChangedBy(Decision decision) {
-            return messages.size() - (decision.isResend() ? withoutData.size() : 0);
+            return messages.size() + further - (decision.isResend() ? withoutData.size() : 0);
         }
 
         private static String describe(OutboxMessage message, boolean lacksData) {
@@ -277,18 +287,29 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
             page = findPage(filter, command, new Paging(Paging.MAX_LIMIT, page.next()));
             found.addAll(page.items());
         }
-        return toPreview(found, page.next() == null);
+        boolean isComplete = page.next() == null;
+        int further = 0;
+        Deadline deadline = Deadline.after(TIME_TO_COUNT);
+        while (command.decision.isResend() && page.next() != null && !deadline.hasPassed()) {
+            page = findPage(filter, command, new Paging(Paging.MAX_LIMIT, page.next()));
+            further += page.items().size();
+        }
+        return toPreview(found, isComplete, further, page.next() == null);
     }
 
-    /** What {@link #decide} would cover. */
-    public Preview preview(List<UUID> ids) {
-        return toPreview(messages.findAll(Conditions.idIn(ids)), true);
+    /** What {@link #decide} would cover. It leaves out the messages that have changed since the operator saw them. */
+    public Preview preview(List<UUID> ids, Command command) {
+        List<OutboxMessage> unchanged = messages.findAll(Conditions.idIn(ids)).stream()
+                .filter(message -> command.states().contains(message.state())
+                        && !message.changedAt().isAfter(command.seenAt))
+                .toList();
+        return toPreview(unchanged, true, 0, true);
     }
 
-    private Preview toPreview(List<OutboxMessage> found, boolean isComplete) {
+    private Preview toPreview(List<OutboxMessage> found, boolean isComplete, int further, boolean isCounted) {
         Set<UUID> withoutData = ledgerQueries.findWithoutData(
                 found.stream().map(OutboxMessage::id).toList());
-        return new Preview(found, messages.findByIdIn(List.copyOf(withoutData)), isComplete);
+        return new Preview(found, messages.findByIdIn(List.copyOf(withoutData)), isComplete, further, isCounted);
     }
 
     /**

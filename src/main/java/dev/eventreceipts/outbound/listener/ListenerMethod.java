@@ -4,6 +4,7 @@ import dev.eventreceipts.At;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.CloudEventWriter;
+import dev.eventreceipts.core.cloudevent.UnlabelledJson;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractPart;
@@ -276,13 +277,13 @@ final class ListenerMethod {
             return CloudEventWriter.toSdkEvent(event);
         }
         if (type == JsonNode.class) {
-            return event.json();
+            return UnlabelledJson.read(event);
         }
         if (type == String.class) {
             return event.data() == null ? "" : new String(event.data(), StandardCharsets.UTF_8);
         }
         if (isOfStripe(type)) {
-            return StripeBinding.read(type, event.json());
+            return StripeBinding.read(type, UnlabelledJson.read(event));
         }
         return Objects.requireNonNull(verdict.value());
     }

@@ -82,7 +82,7 @@ final class SchemaMigrator {
                     .defaultSchema(new JdbcTemplate(dataSource).queryForObject("select current_schema", String.class));
         }
         var whileTableIsInUse = RetryPolicy.builder()
-                .predicate(Database::isLockConflict)
+                .predicate(SchemaMigrator::waitsForTable)
                 .maxRetries(Long.MAX_VALUE)
                 .delay(PAUSE_AFTER_LOCK_TIMEOUT)
                 .build();
@@ -113,6 +113,14 @@ final class SchemaMigrator {
             ApiRoleRevoker.run(new JdbcTemplate(dataSource), flyway.getDataSource());
             requireGrants(new JdbcTemplate(dataSource));
         }
+    }
+
+    private static boolean waitsForTable(Throwable failure) {
+        boolean isLocked = Database.isLockConflict(failure);
+        if (isLocked) {
+            log.info("A backup or a query locks a table, so the migration is tried again");
+        }
+        return isLocked;
     }
 
     /**
@@ -165,8 +173,7 @@ final class SchemaMigrator {
             return 0; // No lock was taken, so a restart need not wait while a newer version migrates.
         }
         if (history.current() != null) {
-            log.info(
-                    "Migrating the database. If a backup or a query locks a table, the migration fails and is retried");
+            log.info("Migrating the database. This instance opens its port afterwards");
         }
         return flyway.migrate().migrationsExecuted;
     }
@@ -282,12 +289,27 @@ final class SchemaMigrator {
         public void handle(Event event, Context context) {
             var jdbc = new JdbcTemplate(new SingleConnectionDataSource(context.getConnection(), true));
             if (Boolean.TRUE.equals(jdbc.execute(Connection::getAutoCommit))) {
+                logOlderTransactions(jdbc);
                 dropInvalidIndexes(jdbc);
             } else {
                 // The timeout is below two seconds, after which deliveries that queue behind a waiting "alter table"
                 // fail. It is above one second, after which autovacuum releases its lock.
                 jdbc.execute("set local lock_timeout = 1200");
                 jdbc.execute("set local idle_in_transaction_session_timeout = " + Database.MAX_IDLE_TIME.toMillis());
+            }
+        }
+
+        /** Every user may see these columns, unlike the queries and the times of other users' transactions. */
+        private static void logOlderTransactions(JdbcTemplate jdbc) {
+            List<@Nullable String> older = jdbc.queryForList("""
+                    select format('process %s (user %s, application "%s")', pid, usename, application_name)
+                    from pg_stat_activity where datname = current_database() and pid <> pg_backend_pid()
+                        and usename is not null and (backend_xmin is not null or backend_xid is not null)
+                    order by pid limit 10""", String.class);
+            if (!older.isEmpty()) {
+                log.info(
+                        "Building an index. That waits without a time limit until older transactions have ended, such as a backup's: {}",
+                        String.join(", ", older));
             }
         }
 

@@ -348,10 +348,12 @@ github:
   type: "com.github.{X-GitHub-Event}[{X-GitHub-Event=membership}.{/scope}]\
     [{X-GitHub-Event!=deployment}{X-GitHub-Event!=github_app_authorization}.{/deployment_status/state|/action|/ref_type}]"
   # An event may contain related objects too, so a job comes before its deployment, and an issue before its milestone.
-  time: "{/comment/updated_at|/review/submitted_at|/pull_request/updated_at|/issue/updated_at|/discussion/updated_at|\
+  # Other events than a push carry the time of the repository's last push too.
+  time: "[{X-GitHub-Event=push}{/repository/pushed_at}][{X-GitHub-Event!=push}\
+    {/comment/updated_at|/review/submitted_at|/pull_request/updated_at|/issue/updated_at|/discussion/updated_at|\
     /workflow_job/completed_at|/workflow_job/started_at|/deployment_status/updated_at|/deployment/updated_at|\
     /check_run/completed_at|/check_run/started_at|/check_suite/updated_at|/workflow_run/updated_at|/alert/updated_at|\
-    /milestone/updated_at|/release/updated_at|/projects_v2_item/updated_at|/security_advisory/updated_at|/rule/updated_at|/updated_at}"
+    /milestone/updated_at|/release/updated_at|/projects_v2_item/updated_at|/security_advisory/updated_at|/rule/updated_at|/updated_at}]"
   # Milestones and each kind of alert are numbered separately from issues. A commit has one status for each context.
   subject: "{/repository/full_name|/organization/login|/installation/account/login|/marketplace_purchase/account/login|\
     /sponsorship/sponsorable/login|/security_advisory/ghsa_id|/enterprise/slug|/sender/login}\
@@ -584,7 +586,8 @@ mailersend:
 
 mailgun:
   # Mailgun signs a token, not the event: whoever reads the signature in one request can forge other events. So the signature is never stored.
-  signature: { from: "{/signature/signature}", content: "{/signature/timestamp}{/signature/token}", outside-events: true, timestamp: "{/signature/timestamp}", tolerance: 9h }
+  signature: &mailgun { from: "{/signature/signature}", content: "{/signature/timestamp}{/signature/token}", outside-events: true, timestamp: "{/signature/timestamp}", tolerance: 9h }
+  other-signature: { <<: *mailgun, from: "{/signature/parent-signature}" } # a subaccount's event, signed with the primary account's key
   events: /event-data
   id: "{/id}[:{/timestamp}]" # the id alone is unique only within one day
   type: "{/event}"

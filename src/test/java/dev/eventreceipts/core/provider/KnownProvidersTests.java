@@ -263,6 +263,22 @@ class KnownProvidersTests {
                         .isPresent());
     }
 
+    @Test
+    void eventOfAMailgunSubaccountIsVerifiedWithThePrimaryAccountsKey() {
+        String body = """
+                {"signature": {"token": "madeup2001", "timestamp": "1767225600", "signature": "%s",
+                 "parent-signature": "bd11076359934d96776ef88183fa232c946c8fcb396ac326ee63cf6fdc1cb458"},
+                 "event-data": {"id": "madeup2", "event": "delivered"}}""".formatted("5b".repeat(32));
+        var request = new IncomingWebhook(_ -> null, null, null, body.getBytes(UTF_8));
+        SignatureVerifier verifier = ProviderDefinition.valueOf("mailgun").verifier();
+        Instant now = Instant.ofEpochSecond(1767225600);
+
+        assertThat(verifier.verify(request, List.of("made-up-secret-for-mailgun"), now))
+                .isNull();
+        assertThat(verifier.verify(request, List.of("another-made-up-secret"), now))
+                .isNotNull();
+    }
+
     @ForEachProvider
     @MethodSource("repeatable")
     void definitionMakesTheSignatureThatTheProviderHasMade(Example example) {

@@ -120,7 +120,7 @@ class DefaultRulesIntegrationTests {
 
     @Test
     void defaultDoesNotHideAValueThatHasTheWrongMediaType() {
-        Response response = send("read", "text/plain", "{\"note\":\"a\"}");
+        Response response = send("read", "application/x-www-form-urlencoded", "{\"note\":\"a\"}");
 
         assertThat(response.line()).isEqualTo("422 contract-update-required missing-data-note");
         assertThat(response.at("/detail")).contains("application/json");
@@ -128,7 +128,7 @@ class DefaultRulesIntegrationTests {
 
     @Test
     void conditionDoesNotFilterDataThatHaveTheWrongMediaType() {
-        assertThat(send("live", "text/plain", "{\"live\":true}").line())
+        assertThat(send("live", "application/x-www-form-urlencoded", "{\"live\":true}").line())
                 .isEqualTo("422 contract-update-required missing-data-live");
     }
 

@@ -197,6 +197,22 @@ class MigrationsIntegrationTests {
     }
 
     @Test
+    void indexBuildNamesTheTransactionThatItWaitsFor(CapturedOutput output) throws SQLException {
+        migrateToThisVersion();
+        try (Connection backup = database.getConnection()) {
+            backup.setClientInfo("ApplicationName", "nightly backup");
+            backup.createStatement().execute("begin isolation level repeatable read; select 1");
+            var start = startNextVersion(NEW_INDEX);
+            awaitWaiting("create index");
+
+            assertThat(output.getOut())
+                    .contains("until older transactions have ended", "application \"nightly backup\"");
+            backup.createStatement().execute("rollback");
+            assertThat(start).succeedsWithin(TIMEOUT);
+        }
+    }
+
+    @Test
     @Tag("slow")
     void startupGivesUpOnALockThatWasLeftBehind() throws SQLException {
         try (Connection pooled = database.getConnection()) {

@@ -1,0 +1,33 @@
+package dev.eventreceipts.core.cloudevent;
+
+import java.util.Objects;
+import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
+
+/**
+ * JSON whose media type says nothing about its format. Dapr labels a raw payload {@code application/octet-stream}, and
+ * its outbox says {@code text/plain}. Such data is stored and hashed as bytes, and parsed only to read its fields.
+ */
+public final class UnlabelledJson {
+
+    private static final Set<String> MEDIA_TYPES = Set.of("application/octet-stream", "text/plain");
+
+    private UnlabelledJson() {}
+
+    /** Whether the event's data may be such JSON. */
+    public static boolean mayBeIn(ValidEvent event) {
+        return event.json().isMissingNode()
+                && event.data() != null
+                && event.datacontenttype() != null
+                && MEDIA_TYPES.contains(Objects.toString(AttributeSyntax.parseMediaType(event.datacontenttype())));
+    }
+
+    /** The event's data as JSON, labelled or not; a missing node if it is neither. */
+    public static JsonNode read(ValidEvent event) {
+        return mayBeIn(event)
+                ? Objects.requireNonNullElse(
+                        StrictJson.parseCloudEvent(Objects.requireNonNull(event.data())), MissingNode.getInstance())
+                : event.json();
+    }
+}
