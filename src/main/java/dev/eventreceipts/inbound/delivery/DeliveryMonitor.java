@@ -112,7 +112,7 @@ class DeliveryMonitor {
      * Starts a tracing span for each {@link Candidate} that is about to be recorded. The caller must
      * {@linkplain LedgerCall#end end} the call.
      */
-    LedgerCall startLedgerCall(Verdicts.Slice slice) {
+    LedgerCall startLedgerCall(CandidateSlicer.Slice slice) {
         List<DeliverySpan> spans = slice.candidates().stream()
                 .map(candidate -> new DeliverySpan(observations, candidate))
                 .toList();

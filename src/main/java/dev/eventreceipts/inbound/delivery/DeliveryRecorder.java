@@ -4,7 +4,7 @@ import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.ledger.RecordingResult;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.inbound.delivery.Verdicts.Slice;
+import dev.eventreceipts.inbound.delivery.CandidateSlicer.Slice;
 import dev.eventreceipts.support.database.DatabaseUnavailableException;
 import dev.eventreceipts.support.web.ProblemException;
 import java.time.Duration;
@@ -64,12 +64,13 @@ class DeliveryRecorder {
         List<RecordingResult> results = new ArrayList<>(1);
         ResponseLimit limit = new ResponseLimit();
         chunks.forEachOrdered(verdicts -> {
+            var slices = new CandidateSlicer(verdicts);
             // The contracts that were loaded last are good enough to estimate the memory.
-            account.expect(verdicts.countEvents(), verdicts.estimateWeight(contracts.lastLoaded()));
-            while (verdicts.hasNext()) {
+            account.expect(verdicts.events().size(), slices.estimateWeight(contracts.lastLoaded()));
+            while (slices.hasNext()) {
                 DatabaseWait wait = waits.get();
                 // The contracts may have changed during the wait for memory, or during earlier slices.
-                Slice slice = verdicts.next(confirmContracts(verdicts, wait), account::add);
+                Slice slice = slices.next(confirmContracts(verdicts, wait), account::add);
                 boolean continuesEvent = slice.continuesEvent();
                 for (RecordingResult result : commit(slice, wait)) {
                     RecordingResult listed = limit.shorten(result);

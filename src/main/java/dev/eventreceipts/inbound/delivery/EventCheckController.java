@@ -73,10 +73,11 @@ class EventCheckController {
         rateLimits.consumeForCheck(delivery.producer(), envelopes.countEvents());
         ReceiptBudget.Account account = budget.openForRequest(ReceiptBudget.SHORT_WAIT);
         Verdicts verdicts = validation.checkContracts(envelopes);
-        account.expect(verdicts.countEvents(), verdicts.estimateWeight(snapshot));
+        var slices = new CandidateSlicer(verdicts);
+        account.expect(verdicts.events().size(), slices.estimateWeight(snapshot));
         var response = new EventCheckResponseFactory();
-        while (verdicts.hasNext()) {
-            response.add(verdicts.next(snapshot, account::add));
+        while (slices.hasNext()) {
+            response.add(slices.next(snapshot, account::add));
         }
         account.keepOnlyResults();
         return envelopes.batch() ? response.respondToBatch() : response.respond();

@@ -81,7 +81,7 @@ final class EventCheckResponseFactory {
     }
 
     /** Keeps as much of a slice's verdicts as the {@link ResponseLimit} allows. */
-    void add(Verdicts.Slice slice) {
+    void add(CandidateSlicer.Slice slice) {
         boolean continuesEvent = slice.continuesEvent();
         for (Candidate candidate : slice.candidates()) {
             switch (candidate) {

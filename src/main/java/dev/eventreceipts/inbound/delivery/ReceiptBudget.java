@@ -13,8 +13,8 @@ import org.springframework.web.context.request.RequestContextHolder;
  * Limits the memory for the receipts and rejections of all deliveries in progress to a share of the heap. The size of a
  * body says little about that memory, because it grows with events times consumers.
  *
- * <p>A delivery holds one {@linkplain Verdicts slice} and its {@linkplain ResponseLimit results} at a time. Both are
- * limited, so every delivery fits the budget, and at worst waits for others.
+ * <p>A delivery holds one {@linkplain CandidateSlicer slice} and its {@linkplain ResponseLimit results} at a time. Both
+ * are limited, so every delivery fits the budget, and at worst waits for others.
  */
 @Component
 final class ReceiptBudget {

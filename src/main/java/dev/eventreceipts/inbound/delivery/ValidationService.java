@@ -5,14 +5,19 @@ import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.ReadResult;
 import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.rejection.Rejection;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.stereotype.Component;
 
@@ -65,29 +70,33 @@ public class ValidationService {
                 true);
     }
 
-    /**
-     * Returns the verdicts of all {@linkplain #findSubscribers subscribers} on each valid event. {@link #checkContract}
-     * decides each verdict when it is needed, so that those of a large batch are never all in memory.
-     */
+    /** Asks each consumer that subscribes to an event whether it accepts, filters or rejects that event. */
     Verdicts checkContracts(Envelopes envelopes) {
-        return new Verdicts(envelopes.parts(), this);
+        List<Function<Contracts, Verdicts.OfEvent>> events = new ArrayList<>(1);
+        for (Checked part : envelopes.parts()) {
+            if (part.read() instanceof ReadResult.Invalid invalid) {
+                var rejected = new Candidate.Invalid(part.delivery(), invalid);
+                events.add(_ -> new Verdicts.OfEvent(part.delivery(), null, new ArrayDeque<>(0), _ -> rejected));
+            }
+            part.read().events().forEach(item -> events.add(snapshot -> checkContracts(item, snapshot)));
+        }
+        return new Verdicts(envelopes.parts().stream().map(Checked::delivery).toList(), events);
     }
 
-    /** Finds the consumers that subscribe to the event's type, from its producer. Without any, it is rejected. */
-    static List<ConsumerContract> findSubscribers(ReadResult.Item item, Contracts snapshot) {
-        return snapshot.subscribers(item.event().type(), item.delivery().producer());
-    }
-
-    /** Decides whether one consumer accepts, filters or rejects an event. */
-    Verdict checkContract(ReadResult.Item item, ConsumerContract contract) {
-        return contract.verdict(item.event());
-    }
-
-    /** An event with verdicts, as the ledger takes it. */
-    Candidate toCandidate(ReadResult.Item item, List<Verdict> verdicts, Contracts snapshot) {
+    /** The subscribers are the consumers of the event's type from its producer. Without any, the event is rejected. */
+    private Verdicts.OfEvent checkContracts(ReadResult.Item item, Contracts snapshot) {
+        ValidEvent event = item.event();
         Delivery delivery = item.delivery();
-        return new Candidate.Valid(
-                item.event(), delivery, verdicts, snapshot, producers.definitionOf(delivery.producer()));
+        Queue<Supplier<Verdict>> verdicts = new ArrayDeque<>(1);
+        for (ConsumerContract contract : snapshot.subscribers(event.type(), delivery.producer())) {
+            verdicts.add(() -> contract.verdict(event));
+        }
+        return new Verdicts.OfEvent(
+                delivery,
+                event,
+                verdicts,
+                taken -> new Candidate.Valid(
+                        event, delivery, taken, snapshot, producers.definitionOf(delivery.producer())));
     }
 
     /**
