@@ -12,9 +12,6 @@ spring:
   autoconfigure:
     exclude:
       # The receiver sets these up in its own context.
-      - org.springdoc.core.configuration.SpringDocConfiguration
-      - org.springdoc.core.configuration.SpringDocWebServerConfiguration.DeployedWebServerConfiguration
-      - org.springdoc.core.configuration.SpringDocWebServerConfiguration.EmbeddedWebServerConfiguration
       - org.springframework.boot.data.autoconfigure.metrics.DataRepositoryMetricsAutoConfiguration
       - org.springframework.boot.data.autoconfigure.web.DataWebAutoConfiguration
       - org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration
@@ -23,7 +20,7 @@ spring:
       # The receiver has its own threads.
       - org.springframework.boot.autoconfigure.task.TaskExecutionAutoConfiguration
       - org.springframework.boot.autoconfigure.task.TaskSchedulingAutoConfiguration
-      # Jackson 2 is only here for Avro and springdoc.
+      # Jackson 2 is only here for Avro.
       - org.springframework.boot.actuate.autoconfigure.endpoint.jackson.Jackson2EndpointAutoConfiguration
   main:
     banner-mode: "off"
@@ -131,5 +128,3 @@ logging:
     # Anybody can send a request that is answered 404, 405 or 406.
     org.springframework.web.servlet.mvc.support.DefaultHandlerExceptionResolver: error
     org.springframework.web.servlet.PageNotFound: error
-    # Warns that the API description can be read.
-    org.springdoc.core.events.SpringDocAppInitializer: error

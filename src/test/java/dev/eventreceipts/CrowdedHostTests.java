@@ -96,7 +96,6 @@ class CrowdedHostTests {
             ada  | /about                    |                        | 401 | ''
             """)
     void hostAnswersTheSameWithoutTheDependency(String name, String path, String body, int status, String text) {
-        operator.get("/openapi.json"); // springdoc has static state
         List<String> answers = Stream.of(with, without)
                 .map(host -> {
                     ReceiverClient client = host.client().asOperator(name).withoutValidation();

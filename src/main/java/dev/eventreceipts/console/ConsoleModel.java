@@ -3,6 +3,7 @@ package dev.eventreceipts.console;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.search.ExportAudit;
 import dev.eventreceipts.support.security.CurrentOperator;
+import dev.eventreceipts.support.web.ApiDescriptionController;
 import dev.eventreceipts.support.web.OperatorTextValidator;
 import dev.eventreceipts.support.web.ProblemType;
 import jakarta.servlet.http.HttpServletRequest;
@@ -103,7 +104,9 @@ class ConsoleModel implements WebMvcConfigurer, HandlerInterceptor {
         model.addAttribute("operator", CurrentOperator.currentName())
                 .addAttribute("isAdmin", CurrentOperator.isAdmin())
                 .addAttribute("version", beans.getEnvironment().getProperty("spring.application.version"))
-                .addAttribute("hasApiPage", beans.containsBean("swaggerWelcome"))
+                .addAttribute(
+                        "hasApiPage",
+                        ApiDescriptionController.hasPage() && beans.containsBean("apiDescriptionController"))
                 .addAttribute("contracts", contracts.freshIfAvailable().all())
                 .addAttribute("contractProblem", contracts.problem().orElse(null));
     }

@@ -116,7 +116,9 @@ public class EventReceiptsApplication implements WebMvcConfigurer {
         return new ErrorController() {};
     }
 
-    /** Keeps Spring MVC from starting Hibernate Validator. It is on the class path only because of springdoc. */
+    /**
+     * Keeps Spring MVC from looking for a validator, because the program has only the annotations of Bean Validation.
+     */
     @Override
     public Validator getValidator() {
         return Validator.forInstanceOf(Void.class, (_, _) -> {});

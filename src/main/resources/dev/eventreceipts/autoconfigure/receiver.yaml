@@ -13,15 +13,3 @@ spring:
     default-property-inclusion: non_null # a member without a value is omitted
     deserialization:
       fail-on-unknown-properties: true # otherwise a misspelt filter would be ignored, and everything replayed
-
-springdoc:
-  auto-tag-classes: false
-  override-with-generic-response: false # ApiDescription adds the problem response
-  default-flat-param-object: true # a record's components are parameters
-  default-produces-media-type: application/json
-  api-docs:
-    enabled: ${event-receipts.api-description:true}
-    path: /openapi.json
-  swagger-ui:
-    path: /console/api
-    layout: BaseLayout

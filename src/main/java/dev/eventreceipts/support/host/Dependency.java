@@ -11,7 +11,6 @@ public enum Dependency {
     OAUTH2_RESOURCE_SERVER(
             "spring-security-oauth2-resource-server",
             "org.springframework.security.oauth2.server.resource.BearerTokenError"),
-    SPRINGDOC("springdoc-openapi-starter-webmvc-ui", "org.springdoc.webmvc.api.OpenApiResource"),
     THYMELEAF("org.thymeleaf:thymeleaf-spring6", "org.thymeleaf.spring6.SpringTemplateEngine");
 
     private final String artifact;

@@ -26,7 +26,6 @@ public record HostProperties(
 
     public HostProperties {
         Dependency.THYMELEAF.requireIf(Boolean.TRUE.equals(console), "console");
-        Dependency.SPRINGDOC.requireIf(Boolean.TRUE.equals(apiDescription), "api-description");
         path = path.replaceFirst("/$", "");
         Assert.isTrue(path.matches("(/[\\w.~-]+)*"), "path must be empty or a path, such as /event-receipts");
     }

@@ -76,7 +76,6 @@ class DefaultsTests {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             console=true                              | event-receipts.console needs the dependency org.thymeleaf:thymeleaf-spring6
-            api-description=true                      | event-receipts.api-description needs the dependency springdoc
             topics.a.group=a                          | event-receipts.topics.a.name needs the dependency spring-boot-starter-kafka
             targets.a.topic=a                         | event-receipts.targets.a.topic needs the dependency spring-boot-starter-kafka
             targets.a.url=http://a                    | event-receipts.targets.a.url needs the dependency httpclient5

@@ -2,7 +2,6 @@ package dev.eventreceipts.support.web;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonRawValue;
-import dev.eventreceipts.support.host.Host;
 import io.swagger.v3.core.converter.ModelConverter;
 import io.swagger.v3.core.util.AnnotationsUtils;
 import io.swagger.v3.core.util.Json;
@@ -36,35 +35,58 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springdoc.core.converters.ModelConverterRegistrar;
+import org.springdoc.core.configuration.SpringDocConfiguration;
+import org.springdoc.core.configuration.SpringDocJavadocConfiguration;
 import org.springdoc.core.customizers.GlobalOpenApiCustomizer;
 import org.springdoc.core.properties.SpringDocConfigProperties;
-import org.springframework.beans.factory.BeanFactory;
-import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springdoc.webmvc.core.configuration.SpringDocWebMvcConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationImportFilter;
+import org.springframework.boot.autoconfigure.AutoConfigurationMetadata;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.PropertySource;
 import org.springframework.core.Nullness;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.CollectionUtils;
-import org.springframework.util.MethodInvoker;
-import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
-import org.springframework.web.context.request.RequestContextHolder;
-import org.springframework.web.context.request.ServletRequestAttributes;
-import org.springframework.web.servlet.DispatcherServlet;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
-/** Completes the OpenAPI description that springdoc derives from the controllers and their Javadoc. */
+/**
+ * Lets springdoc derive the OpenAPI description from the controllers and their Javadoc, and completes it. A receiver
+ * that starts while the system property {@link #ENABLED} is set serves it at {@code /derived.json}.
+ */
 @OpenAPIDefinition(
-        info = @Info(title = "Event Receipts", version = "${spring.application.version:}"),
+        info = @Info(title = "Event Receipts", version = "1"),
         security = @SecurityRequirement(name = "operator"))
 @SecurityScheme(name = "operator", type = SecuritySchemeType.HTTP, scheme = "basic")
 @SecurityScheme(name = "producer", type = SecuritySchemeType.HTTP, scheme = "bearer")
 @Configuration(proxyBeanMethods = false)
-@ConditionalOnClass(GlobalOpenApiCustomizer.class)
-class ApiDescription {
+@ConditionalOnExpression("T(Boolean).getBoolean('" + ApiDescriptionGenerator.ENABLED + "')")
+@PropertySource("classpath:dev/eventreceipts/support/web/springdoc.properties")
+@Import({
+    SpringDocConfiguration.class,
+    SpringDocConfigProperties.class,
+    SpringDocJavadocConfiguration.class,
+    SpringDocWebMvcConfiguration.class
+})
+class ApiDescriptionGenerator {
+
+    static final String ENABLED = "derive-api-description";
+
+    /** Keeps springdoc out of the tests' applications, because the program does not have it. */
+    static class SpringdocFilter implements AutoConfigurationImportFilter {
+
+        @Override
+        public boolean[] match(@Nullable String[] configurations, AutoConfigurationMetadata metadata) {
+            boolean[] matches = new boolean[configurations.length];
+            for (int i = 0; i < matches.length; i++) {
+                matches[i] = !String.valueOf(configurations[i]).startsWith("org.springdoc.");
+            }
+            return matches;
+        }
+    }
 
     /** @param operations a regular expression for the method and the path */
     private record Group(String name, String operations) {}
@@ -95,9 +117,7 @@ class ApiDescription {
             addDeliveries(api);
             // Swagger 3 describes the unwrapped receipt's summary of the event here, although Jackson ignores it.
             Schema<?> details = api.getComponents().getSchemas().get("ReceiptDetails");
-            if (details != null) { // springdoc omits a schema on which an application's customizer has failed.
-                details.addProperty("event", new JsonSchema().$ref("RecordedEvent"));
-            }
+            details.addProperty("event", new JsonSchema().$ref("RecordedEvent"));
             addOutcomesOfRejections(api.getPaths().get("/timeline"));
             api.getPaths()
                     .forEach((path, item) -> item.readOperationsMap().forEach((method, operation) -> {
@@ -120,8 +140,8 @@ class ApiDescription {
     }
 
     private static void addDeliveries(OpenAPI api) {
-        try (InputStream file = ApiDescription.class.getResourceAsStream("deliveries.yaml")) {
-            OpenAPI deliveries = (OpenAPI) call(mapperOf(Yaml31.class), "readValue", file, OpenAPI.class);
+        try (InputStream file = ApiDescriptionGenerator.class.getResourceAsStream("deliveries.yaml")) {
+            OpenAPI deliveries = Yaml31.mapper().readValue(file, OpenAPI.class);
             Operation delivery = postOf(deliveries, "/events");
             Operation check = postOf(deliveries, "/events/check");
             check.parameters(delivery.getParameters()).requestBody(delivery.getRequestBody());
@@ -135,27 +155,6 @@ class ApiDescription {
                     .requestBodies(deliveries.getComponents().getRequestBodies());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    /**
-     * Returns one of Swagger's mappers. They belong to Jackson 2 in springdoc 3.2 and to Jackson 3 in springdoc 3.3,
-     * and an application may have either, so they are called by reflection.
-     */
-    private static Object mapperOf(Class<?> owner) {
-        return Objects.requireNonNull(ReflectionUtils.invokeMethod(ClassUtils.getMethod(owner, "mapper"), null));
-    }
-
-    private static Object call(Object target, String method, Object... arguments) {
-        MethodInvoker invoker = new MethodInvoker();
-        invoker.setTargetObject(target);
-        invoker.setTargetMethod(method);
-        invoker.setArguments(arguments);
-        try {
-            invoker.prepare();
-            return Objects.requireNonNull(invoker.invoke());
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Swagger's mapper has failed in " + method, e);
         }
     }
 
@@ -182,12 +181,7 @@ class ApiDescription {
     @Bean
     static ModelConverter describeJson() {
         return (type, context, chain) -> {
-            if (!isOwnRequest()) {
-                return chain.next().resolve(type, context, chain);
-            }
-            Object resolved = call(mapperOf(Json.class), "constructType", type.getType());
-            Class<?> raw = (Class<?>) call(resolved, "getRawClass");
-
+            Class<?> raw = Json.mapper().constructType(type.getType()).getRawClass();
             if (raw == JsonNode.class
                     || AnnotationsUtils.getAnnotation(JsonRawValue.class, type.getCtxAnnotations()) != null) {
                 return new JsonSchema();
@@ -225,29 +219,6 @@ class ApiDescription {
     private static boolean omitsEmpty(AnnotatedElement element) {
         JsonInclude include = element.getAnnotation(JsonInclude.class);
         return include != null && include.value() == JsonInclude.Include.NON_EMPTY;
-    }
-
-    /**
-     * Whether the current request is for the receiver. Swagger has one list of converters per JVM, so our converter is
-     * also called for the host application's API.
-     */
-    private static boolean isOwnRequest() {
-        return RequestContextHolder.getRequestAttributes() instanceof ServletRequestAttributes current
-                && current.getRequest().getAttribute(DispatcherServlet.WEB_APPLICATION_CONTEXT_ATTRIBUTE)
-                        instanceof BeanFactory beans
-                && beans.containsBean("describeJson");
-    }
-
-    /**
-     * Registers the application's {@code ModelConverter} beans with Swagger again. Swagger has one list of converters
-     * per JVM, in which springdoc has replaced them with the receiver's.
-     */
-    @Bean
-    static SmartInitializingSingleton restoreConverters(Host host) {
-        var converters = host.context().getBeanProvider(ModelConverter.class);
-        return () -> host.find(SpringDocConfigProperties.class)
-                .ifPresent(settings ->
-                        new ModelConverterRegistrar(converters.orderedStream().toList(), settings));
     }
 
     /** The timeline has the filter of receipts, but also lists rejections. */
