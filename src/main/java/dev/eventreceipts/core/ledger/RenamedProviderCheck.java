@@ -5,7 +5,6 @@ import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.ForwardContractSource;
-import dev.eventreceipts.core.revision.InstanceTable;
 import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.support.database.DatabaseClock;
@@ -45,7 +44,6 @@ class RenamedProviderCheck implements SmartInitializingSingleton {
 
     private final ProducerRegistry producers;
     private final ProducerActivity activity;
-    private final InstanceTable instances;
     private final ContractRegistry contracts;
     private final Traffic traffic;
     private final DatabaseClock clock;
@@ -54,14 +52,12 @@ class RenamedProviderCheck implements SmartInitializingSingleton {
     RenamedProviderCheck(
             ProducerRegistry producers,
             ProducerActivity activity,
-            InstanceTable instances,
             ContractRegistry contracts,
             Traffic traffic,
             DatabaseClock clock,
             JdbcClient jdbc) {
         this.producers = producers;
         this.activity = activity;
-        this.instances = instances;
         this.contracts = contracts;
         this.traffic = traffic;
         this.clock = clock;
@@ -79,9 +75,7 @@ class RenamedProviderCheck implements SmartInitializingSingleton {
                 .filter(provider -> !known.contains(provider.name()))
                 .toList();
         for (Provider provider : added) {
-            // An instance of an earlier release does not register its producers.
-            if (producers.hasDefaultSource(provider.name())
-                    && !instances.findProducers().contains(provider.name())) {
+            if (producers.hasDefaultSource(provider.name())) {
                 check(provider);
             }
             if (provider.forwardTo() != null && !hasForwarded(provider.name())) {
