@@ -3,7 +3,6 @@ package dev.eventreceipts.operations.replay;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.replay.EventReplayer.Item;
 import dev.eventreceipts.operations.replay.GapCountTable.Count;
-import dev.eventreceipts.operations.replay.MissedEventService.Missed;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.job.Job;
@@ -76,14 +75,14 @@ class MissedEventCounter {
      *
      * @param isConcerned which of the period's unprocessed events count
      */
-    Optional<Missed> findMissed(Period period, Predicate<Item> isConcerned) {
+    Optional<MissedEvents> findMissed(Period period, Predicate<Item> isConcerned) {
         if (closed.contains(period)) {
             return Optional.empty();
         }
         return findCount(period, isConcerned)
                 .filter(Count::isOpen)
-                .map(count ->
-                        new Missed(period.cause, period.toFilter(), count.total(), count.complete(), count.warning()));
+                .map(count -> new MissedEvents(
+                        period.cause, period.toFilter(), count.total(), count.complete(), count.warning()));
     }
 
     /** Returns the stored count, or counts the events if there is none or a replay has finished since. */

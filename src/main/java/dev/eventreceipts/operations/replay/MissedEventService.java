@@ -11,7 +11,6 @@ import dev.eventreceipts.operations.replay.Selection.EventFilter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Service;
 
 /**
@@ -28,28 +27,6 @@ public class MissedEventService implements IncidentDetector {
     private final MissedEventCounter counter;
     private final GapCountTable gapCounts;
 
-    /**
-     * The period to replay, and how many events were missed in it.
-     *
-     * @param cause identifies the gap's incident among those of its consumer
-     * @param warning see {@link ReplayPreview#warning}
-     */
-    public record Missed(
-            String cause,
-            EventFilter period,
-            long total,
-            boolean complete,
-            @Nullable String warning) {
-
-        /** Continues a sentence that begins with the consumer, such as "has missed 5 events". */
-        public String summary() {
-            if (total == 0) {
-                return "may have missed events";
-            }
-            return "has missed %s%s event%s".formatted(complete ? "" : "at least ", total, total == 1 ? "" : "s");
-        }
-    }
-
     MissedEventService(ContractRegistry contracts, MissedEventCounter counter, GapCountTable gapCounts) {
         this.contracts = contracts;
         this.counter = counter;
@@ -64,7 +41,7 @@ public class MissedEventService implements IncidentDetector {
     }
 
     /** The consumer's gaps that have been neither replayed nor dismissed, oldest first. */
-    public List<Missed> find(String consumer) {
+    public List<MissedEvents> find(String consumer) {
         return findMissed(contracts.findGaps(consumer));
     }
 
@@ -73,7 +50,7 @@ public class MissedEventService implements IncidentDetector {
         return gapCounts.store(consumer, cause, Count.NOTHING_MISSING);
     }
 
-    private List<Missed> findMissed(List<SubscriptionGap> gaps) {
+    private List<MissedEvents> findMissed(List<SubscriptionGap> gaps) {
         return gaps.stream()
                 .sorted(Comparator.comparing(SubscriptionGap::from))
                 .flatMap(gap -> counter.findMissed(periodOf(gap), item -> item.isConcernedBy(gap)).stream())
@@ -88,19 +65,19 @@ public class MissedEventService implements IncidentDetector {
         return CAUSE_PREFIX + gap.first().number() + "-" + gap.after().number();
     }
 
-    private static Finding describe(Missed missed) {
-        EventFilter period = missed.period;
+    private static Finding describe(MissedEvents missed) {
+        EventFilter period = missed.period();
         String request = "{\"events\": {\"consumer\": \"%s\", \"from\": \"%s\", \"to\": \"%s\"}}"
                 .formatted(period.consumer(), period.from(), period.to());
         return new Finding(
                 IncidentKind.EVENTS_MISSING,
                 period.consumer(),
-                missed.cause,
+                missed.cause(),
                 "The consumer %s %s".formatted(period.consumer(), missed.summary()),
                 ("Its subscription was interrupted, for example by a rollback. %s process the events, choose Replay this"
                                 + " period in the console, or POST %s to /replays. If the consumer is paused, replay before you resume it.")
-                        .formatted(missed.warning == null ? "To" : missed.warning + " Otherwise, to", request),
-                missed.total,
+                        .formatted(missed.warning() == null ? "To" : missed.warning() + " Otherwise, to", request),
+                missed.total(),
                 Objects.requireNonNull(period.from()));
     }
 }

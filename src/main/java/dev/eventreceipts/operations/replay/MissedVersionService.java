@@ -11,7 +11,6 @@ import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.core.traffic.Traffic.RecordedType;
 import dev.eventreceipts.operations.replay.MissedEventCounter.Period;
-import dev.eventreceipts.operations.replay.MissedEventService.Missed;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.query.TextFilter;
@@ -69,7 +68,7 @@ public class MissedVersionService implements IncidentDetector {
     }
 
     /** @param replayable null until the consumer subscribes to the type */
-    private record Report(MissedVersion version, @Nullable Missed replayable) {}
+    private record Report(MissedVersion version, @Nullable MissedEvents replayable) {}
 
     MissedVersionService(
             ContractRegistry contracts,
@@ -95,7 +94,7 @@ public class MissedVersionService implements IncidentDetector {
                 .filter(report -> Key.of(report.version).equals(new Key(consumer, cause)))
                 .findFirst()
                 .map(Report::replayable)
-                .map(Missed::period);
+                .map(MissedEvents::period);
     }
 
     private synchronized List<Report> findReports() {
@@ -184,7 +183,7 @@ public class MissedVersionService implements IncidentDetector {
 
     private static Finding describe(Report report) {
         MissedVersion version = report.version;
-        Missed missed = report.replayable;
+        MissedEvents missed = report.replayable;
         if (missed == null) {
             return toFinding(
                     version,
