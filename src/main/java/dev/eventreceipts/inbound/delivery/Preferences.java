@@ -6,9 +6,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.ResponseEntity;
-import org.springframework.util.StringUtils;
 
 /**
  * The {@code Prefer} headers of a request (RFC 7240 section 2).
@@ -17,21 +18,37 @@ import org.springframework.util.StringUtils;
  */
 record Preferences(Map<String, String> values) {
 
+    private static final String QUOTED = "\"(?:[^\"\\\\]++|\\\\.)*+\"?+";
+
+    /** Matches one preference: its name, its value, and the parameters up to the next comma outside quotes. */
+    private static final Pattern PREFERENCE =
+            Pattern.compile("(?<name>[^\\s,;=\"]++)\\s*+(?:=\\s*+(?<value>QUOTED|[^\\s,;\"]*+))?+(?:QUOTED|[^,\"]++)*+"
+                    .replace("QUOTED", QUOTED));
+
+    private static final Pattern OUTER_QUOTES = Pattern.compile("^\"|\"$");
+
+    private static final Pattern ESCAPED_CHARACTER = Pattern.compile("\\\\(.)");
+
     static Preferences from(HttpServletRequest request) {
         return parse(Collections.list(request.getHeaders("Prefer")));
     }
 
     /** Parses the values of {@code Prefer} headers. If a preference occurs twice, the first occurrence counts. */
     static Preferences parse(List<String> headers) {
-        HttpHeaders all = new HttpHeaders();
-        all.addAll("Prefer", headers);
         Map<String, String> values = new HashMap<>();
-        for (String preference : all.getValuesAsList("Prefer")) {
-            String[] parts = preference.split(";", 2)[0].split("=", 2); // Parameters follow the semicolon.
-            String value = parts.length == 1 ? "" : StringUtils.deleteAny(parts[1].strip(), "\"\\");
-            values.putIfAbsent(parts[0].strip().toLowerCase(Locale.ROOT), value);
+        for (String header : headers) {
+            Matcher preference = PREFERENCE.matcher(header);
+            while (preference.find()) {
+                String value = preference.group("value") == null ? "" : unquote(preference.group("value"));
+                values.putIfAbsent(preference.group("name").toLowerCase(Locale.ROOT), value);
+            }
         }
         return new Preferences(values);
+    }
+
+    private static String unquote(String value) {
+        String content = OUTER_QUOTES.matcher(value).replaceAll("");
+        return ESCAPED_CHARACTER.matcher(content).replaceAll("$1");
     }
 
     /** Whether the sender has asked for {@code return=minimal} (RFC 7240 section 4.2). */
