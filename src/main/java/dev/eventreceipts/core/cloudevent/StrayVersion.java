@@ -38,17 +38,15 @@ public record StrayVersion(JsonNode version, Place place, String name) {
     }
 
     /**
-     * @return null if the event has no other version than 1, or names its version. If an extension names it, and
-     *     {@link UnlabelledJson} has a version too, that one is returned, so that a consumer can compare them
+     * @return null if the event has no other version than 1, or names its version. But a version in text is always
+     *     returned, so that a consumer can compare it with the one that an extension or the {@code dataschema} names
      */
     static @Nullable StrayVersion of(ValidEvent event, EventRules.SchemaVersion rules) {
         String pointer = rules.pointer().toString().replaceFirst("/", "");
         if (event.schemaVersion() != null) {
             boolean mayHaveTwo = event.isVersionFromExtension() && UnlabelledJson.mayBeIn(event);
             JsonNode named = mayHaveTwo ? UnlabelledJson.read(event).at(rules.pointer()) : MissingNode.getInstance();
-            return named.isMissingNode() || named.isNull()
-                    ? null
-                    : new StrayVersion(toVersion(named), Place.TEXT, pointer);
+            return inText(named, pointer);
         }
         for (Map.Entry<String, Object> extension : event.extensions().entrySet()) {
             if (EXTENSION.matcher(extension.getKey()).matches()) {
@@ -67,9 +65,15 @@ public record StrayVersion(JsonNode version, Place place, String name) {
             return null;
         }
         JsonNode named = text.at(rules.pointer());
-        return isFirst(named)
-                ? amongMembersOf(text, Place.TEXT)
-                : new StrayVersion(toVersion(named), Place.TEXT, pointer);
+        StrayVersion other = isFirst(named) ? amongMembersOf(text, Place.TEXT) : null;
+        return other != null ? other : inText(named, pointer);
+    }
+
+    private static @Nullable StrayVersion inText(JsonNode named, String pointer) {
+        if (named.isMissingNode() || named.isNull()) {
+            return null;
+        }
+        return new StrayVersion(isFirst(named) ? ValidEvent.FIRST_VERSION : toVersion(named), Place.TEXT, pointer);
     }
 
     /** Unlike JSON, text may have a byte order mark, and letters that are not in UTF-8. */

@@ -2,6 +2,7 @@ package dev.eventreceipts.core.cloudevent;
 
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
@@ -13,6 +14,8 @@ public final class UnlabelledJson {
 
     private static final Set<String> MEDIA_TYPES = Set.of("application/octet-stream", "text/plain");
 
+    private static final Pattern OTHER_CHARSET = Pattern.compile("(?i);\\s*charset=(?!\"?(utf-8|us-ascii)\\b)");
+
     private UnlabelledJson() {}
 
     /** Whether the event's data may be such JSON. */
@@ -20,6 +23,7 @@ public final class UnlabelledJson {
         return event.json().isMissingNode()
                 && event.data() != null
                 && event.datacontenttype() != null
+                && !OTHER_CHARSET.matcher(event.datacontenttype()).find()
                 && MEDIA_TYPES.contains(Objects.toString(AttributeSyntax.parseMediaType(event.datacontenttype())));
     }
 

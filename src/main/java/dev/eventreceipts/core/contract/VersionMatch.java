@@ -54,7 +54,10 @@ record VersionMatch(JsonNode version, @Nullable AcceptedVersion accepted) {
     @Nullable
     StrayVersion strayVersionOf(ValidEvent event) {
         StrayVersion stray = event.strayVersion();
-        if (stray == null || !isAssumed(event) || (accepted != null && accepted.declares(event.dataschema()))) {
+        if (stray == null
+                || stray.version().equals(ValidEvent.FIRST_VERSION)
+                || !isAssumed(event)
+                || (accepted != null && accepted.declares(event.dataschema()))) {
             return null;
         }
         return TypeVersion.names(event.type(), stray.version().asString()) ? null : stray;

@@ -72,6 +72,13 @@ class RealSendersIntegrationTests {
                 order: { key: orderId, mode: once }
                 deliver-to: erp
                 """);
+        CONTRACTS.write("declared", """
+                id: declared
+                from: [dapr]
+                types: [declared]
+                accepts: [{ version: 1, dataschema: "urn:schema:1" }, { version: 2, dataschema: "urn:schema:2" }]
+                reads: [{ field: a, type: string }]
+                """);
         CONTRACTS.write("bytes", "{ id: bytes, from: [dapr], types: [bytes], deliver-to: erp }");
         CONTRACTS.write("log", "{ id: log, from: [eventarc, aws, legacy], types: [log] }");
         CONTRACTS.write(
@@ -149,6 +156,25 @@ class RealSendersIntegrationTests {
                 "dapr", "order", id, data, "Content-Type", "text/plain", extension, String.valueOf(inExtension));
 
         assertThat(response.status()).as(response.text()).isEqualTo(status);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, urn:schema:2, 422", "2, urn:schema:2, 201", "1, urn:schema:1, 201"})
+    void versionInUnlabelledJsonMustAgreeWithItsDataschema(int inData, String dataschema, int status) {
+        String data = "{\"schemaVersion\": %d, \"a\": \"x\"}".formatted(inData);
+
+        Response response =
+                sendBinary("dapr", "declared", id, data, "Content-Type", "text/plain", "ce-dataschema", dataschema);
+
+        assertThat(response.status()).as(response.text()).isEqualTo(status);
+    }
+
+    @Test
+    void textInAnotherCharsetIsNotReadAsUtf8() {
+        Response response = sendBinary(
+                "dapr", "order", id, "{\"orderId\": \"Ü\"}", "Content-Type", "text/plain; charset=ISO-8859-1");
+
+        assertThat(response.status()).isEqualTo(422);
     }
 
     @Test
