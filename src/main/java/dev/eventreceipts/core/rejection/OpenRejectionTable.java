@@ -115,7 +115,7 @@ public class OpenRejectionTable {
                 (row, _) -> Map.entry(row.getObject("id", UUID.class), row.getLong("seen")),
                 SqlValues.ids(ids)));
         List<Rejection> unchanged = receipts.keySet().stream()
-                .filter(each -> counts.contains(Map.entry(each.id(), (long) each.count())))
+                .filter(each -> counts.contains(Map.entry(each.id(), each.count())))
                 .toList();
         placeListener.beforeClosing(ids);
         writer.update(

@@ -132,14 +132,14 @@ public class PlaceKeeper implements PlaceTable.Listener {
                             message.id(),
                             place,
                             BinaryOperator.minBy(
-                                    Comparator.comparing(Place::arrivedAt).thenComparing(Place::index)));
+                                    Comparator.comparing(Place::arrivedAt).thenComparingInt(Place::index)));
                     givenUp.addAll(own);
                 }
             }
         });
         updates.moveTo(moves);
         places.giveUp(givenUp);
-        return givenUp;
+        return List.copyOf(givenUp);
     }
 
     private void wake(List<Place> ended) {

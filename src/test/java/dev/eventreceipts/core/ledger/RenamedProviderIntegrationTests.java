@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.revision.ContractRegistry;
-import dev.eventreceipts.core.revision.InstanceTable;
 import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.fixtures.PostgresServer;
@@ -128,7 +127,6 @@ class RenamedProviderIntegrationTests {
         new RenamedProviderCheck(
                         new ProducerRegistry(properties),
                         running.bean(ProducerActivity.class),
-                        running.bean(InstanceTable.class),
                         running.bean(ContractRegistry.class),
                         running.bean(Traffic.class),
                         running.bean(DatabaseClock.class),

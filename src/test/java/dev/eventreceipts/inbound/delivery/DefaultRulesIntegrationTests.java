@@ -128,7 +128,8 @@ class DefaultRulesIntegrationTests {
 
     @Test
     void conditionDoesNotFilterDataThatHaveTheWrongMediaType() {
-        assertThat(send("live", "application/x-www-form-urlencoded", "{\"live\":true}").line())
+        assertThat(send("live", "application/x-www-form-urlencoded", "{\"live\":true}")
+                        .line())
                 .isEqualTo("422 contract-update-required missing-data-live");
     }
 

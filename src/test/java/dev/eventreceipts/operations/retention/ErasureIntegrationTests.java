@@ -1,5 +1,4 @@
 package dev.eventreceipts.operations.retention;
-import dev.eventreceipts.core.rejection.RejectionRetention;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.eventreceipts.Erasure;
 import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.core.rejection.RejectionRepository;
+import dev.eventreceipts.core.rejection.RejectionRetention;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.fixtures.Browsers;
