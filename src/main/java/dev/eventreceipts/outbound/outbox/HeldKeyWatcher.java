@@ -67,17 +67,19 @@ class HeldKeyWatcher {
 
     /** Returns the start of the next page, if there is one. */
     private Optional<Instant> wakeStale(String consumer, Instant start) {
+        Map<String, Object> parameters = Map.of(
+                "consumer", consumer,
+                "firstMark", SqlValues.timestamp(FIRST_MARK),
+                "start", SqlValues.timestamp(start));
         List<Mark> marks = database.shared()
-                .sql(FIND_STALE)
-                .param("consumer", consumer)
-                .param("firstMark", SqlValues.timestamp(FIRST_MARK))
-                .param("start", SqlValues.timestamp(start))
-                .query((row, _) -> new Mark(
-                        row.getObject("receipt", UUID.class),
-                        SqlValues.readInstant(row, "check_at"),
-                        row.getInt("n") == PAGE_SIZE,
-                        row.getBoolean("is_stale")))
-                .list();
+                .queryWithoutScans(
+                        FIND_STALE,
+                        parameters,
+                        (row, _) -> new Mark(
+                                row.getObject("receipt", UUID.class),
+                                SqlValues.readInstant(row, "check_at"),
+                                row.getInt("n") == PAGE_SIZE,
+                                row.getBoolean("is_stale")));
         List<UUID> stale =
                 marks.stream().filter(Mark::isStale).map(Mark::message).toList();
         if (!stale.isEmpty()) {
