@@ -362,7 +362,11 @@ class LargeDatabaseIntegrationTests {
 
         /** Sends a form of the console, and returns the page that follows. */
         private String submit(String action, String fields) {
-            return receiver.get(send("POST " + action + " " + fields).headers().get("location"))
+            Map<String, String> redirect = send("POST " + action + " " + fields).headers();
+            String session = redirect.get("set-cookie").split(";")[0]; // It has the notice for the next page.
+            return receiver.send(receiver.request(redirect.get("location"))
+                            .header("Cookie", session)
+                            .build())
                     .text();
         }
 
