@@ -1,7 +1,6 @@
 package dev.eventreceipts.support.web;
 
 import jakarta.servlet.FilterChain;
-import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpFilter;
@@ -10,6 +9,7 @@ import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import org.springframework.util.StringUtils;
+import org.springframework.web.util.ContentCachingRequestWrapper;
 
 /**
  * Answers 413 if the body of an operator's request is larger than 256 KB, or 4 MB for the check of contracts, which
@@ -40,59 +40,23 @@ public final class BodyLimit extends HttpFilter {
             response.sendError(HttpServletResponse.SC_UNSUPPORTED_MEDIA_TYPE);
             return;
         }
-        var limited = new HttpServletRequestWrapper(request) {
-            @Override
-            public ServletInputStream getInputStream() throws IOException {
-                return new LimitedStream(super.getInputStream(), maxBytes);
-            }
-        };
-        chain.doFilter(limited, response);
+        chain.doFilter(request.getContentLengthLong() < 0 ? limitStream(request, maxBytes) : request, response);
     }
 
     /** Enforces the limit on a body without {@code Content-Length}. */
-    private static final class LimitedStream extends ServletInputStream {
-
-        private final ServletInputStream body;
-        private final int maxBytes;
-        private int count;
-
-        LimitedStream(ServletInputStream body, int maxBytes) {
-            this.body = body;
-            this.maxBytes = maxBytes;
-        }
-
-        @Override
-        public int read() throws IOException {
-            int next = body.read();
-            count(next < 0 ? 0 : 1);
-            return next;
-        }
-
-        @Override
-        public int read(byte[] buffer, int offset, int length) throws IOException {
-            int read = body.read(buffer, offset, length);
-            count(Math.max(read, 0));
-            return read;
-        }
-
-        private void count(int bytes) {
-            count += bytes;
-            ProblemType.REQUEST_TOO_LARGE.throwIf(count > maxBytes, DETAIL);
-        }
-
-        @Override
-        public boolean isFinished() {
-            return body.isFinished();
-        }
-
-        @Override
-        public boolean isReady() {
-            return body.isReady();
-        }
-
-        @Override
-        public void setReadListener(ReadListener listener) {
-            body.setReadListener(listener);
-        }
+    private static HttpServletRequest limitStream(HttpServletRequest request, int maxBytes) {
+        var counting = new ContentCachingRequestWrapper(request, maxBytes) {
+            @Override
+            protected void handleContentOverflow(int limit) {
+                throw new ProblemException(ProblemType.REQUEST_TOO_LARGE, DETAIL);
+            }
+        };
+        // Only the stream is taken from that wrapper, because it would also copy the parameters of a form.
+        return new HttpServletRequestWrapper(request) {
+            @Override
+            public ServletInputStream getInputStream() throws IOException {
+                return counting.getInputStream();
+            }
+        };
     }
 }
