@@ -32,11 +32,13 @@ public final class ConnectionEvictor {
 
     private static final Logger log = LoggerFactory.getLogger(ConnectionEvictor.class);
 
+    private final DataSource ownPool;
     private final List<DataSource> pools;
     private Deadline nextEviction = Deadline.PASSED;
 
-    ConnectionEvictor(List<DataSource> pools) {
-        this.pools = pools;
+    ConnectionEvictor(DataSource sharedPool, DataSource ownPool) {
+        this.ownPool = ownPool;
+        this.pools = List.of(sharedPool, ownPool);
     }
 
     /** Closes the idle connections of a HikariCP pool now, and the others when they return. It ignores other pools. */
@@ -51,23 +53,16 @@ public final class ConnectionEvictor {
     public void watch(JdbcTemplate jdbc) {
         SQLExceptionTranslator translator = jdbc.getExceptionTranslator();
         jdbc.setExceptionTranslator((task, sql, failure) -> {
+            // An application that rotates its database user evicts only the connections of its own pool before the old
+            // role is dropped.
+            if (ownPool.equals(jdbc.getDataSource())
+                    && Database.hasSqlState(failure, LOST_ACCESS)
+                    && tryBeginEviction()) {
+                evict(ownPool);
+            }
             evictIfReadOnly(failure);
             if (Database.hasSqlState(failure, SHUTDOWN_OR_CRASH)) {
                 pools.forEach(ConnectionEvictor::evict);
-            }
-            return translator.translate(task, sql, failure);
-        });
-    }
-
-    /**
-     * Replaces the connections of the receiver's own pool if their role has lost its access. An application that
-     * rotates its database user evicts only the connections of its own pool before the old role is dropped.
-     */
-    void watchAccess(JdbcTemplate jdbc, DataSource pool) {
-        SQLExceptionTranslator translator = jdbc.getExceptionTranslator();
-        jdbc.setExceptionTranslator((task, sql, failure) -> {
-            if (Database.hasSqlState(failure, LOST_ACCESS) && tryBeginEviction()) {
-                evict(pool);
             }
             return translator.translate(task, sql, failure);
         });

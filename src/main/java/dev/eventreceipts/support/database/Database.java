@@ -9,7 +9,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
@@ -106,10 +105,9 @@ public class Database implements AutoCloseable {
         this.deliveryPool = createDeliveryPool(dataSource, dialect, metrics);
         this.deliveries = new SqlWriter(dialect, deliveryPool, MAX_IDLE_TIME_OF_DELIVERY);
         deliveries.jdbc().setQueryTimeout(DELIVERY_STATEMENT_TIMEOUT_SECONDS);
-        this.evictor = new ConnectionEvictor(List.of(dataSource, deliveryPool));
+        this.evictor = new ConnectionEvictor(dataSource, deliveryPool);
         evictor.watch(shared.jdbc());
         evictor.watch(deliveries.jdbc());
-        evictor.watchAccess(deliveries.jdbc(), deliveryPool);
     }
 
     /**
