@@ -14,18 +14,13 @@ public interface ContractSource {
     List<Declaration> declarations();
 
     /**
-     * Checks a contract of any source against this source's own contracts.
-     *
-     * @throws InvalidContractException if they cannot work together
-     */
-    default void checkCompatible(Declaration declaration) {}
-
-    /**
      * Checks for changes. It is called every second.
      *
      * @return whether {@link #declarations} may now return something else
      */
-    boolean refresh();
+    default boolean refresh() {
+        return false;
+    }
 
     /** Where the contracts come from, for the log and the console. */
     String origin();

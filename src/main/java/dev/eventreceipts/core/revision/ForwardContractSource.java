@@ -15,7 +15,7 @@ import org.springframework.stereotype.Component;
  * file with the same id replaces it, for example to filter or to order the events.
  */
 @Component
-public class ForwardContractSource implements ContractSource {
+public class ForwardContractSource implements ContractSource, DeclarationCheck {
 
     private static final String CONTRACT = """
             id: %1$s
@@ -102,11 +102,6 @@ public class ForwardContractSource implements ContractSource {
 
     private static boolean forwards(ConsumerContract contract, String producer) {
         return idOf(producer).equals(contract.deliverTo());
-    }
-
-    @Override
-    public boolean refresh() {
-        return false;
     }
 
     @Override

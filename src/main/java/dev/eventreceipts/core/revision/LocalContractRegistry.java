@@ -38,6 +38,7 @@ class LocalContractRegistry implements MeterBinder, SmartInitializingSingleton {
     private static final Logger log = LoggerFactory.getLogger(LocalContractRegistry.class);
 
     private final List<ContractSource> sources;
+    private final List<DeclarationCheck> checks;
     private final HistoryCheck historyCheck;
 
     private volatile Map<String, Declaration> declarations = Map.of();
@@ -46,8 +47,9 @@ class LocalContractRegistry implements MeterBinder, SmartInitializingSingleton {
     private volatile boolean isReloadDue;
 
     /** @throws InvalidContractException if a contract is invalid, so that startup fails */
-    LocalContractRegistry(List<ContractSource> sources, HistoryCheck historyCheck) {
+    LocalContractRegistry(List<ContractSource> sources, List<DeclarationCheck> checks, HistoryCheck historyCheck) {
         this.sources = sources;
+        this.checks = checks;
         this.historyCheck = historyCheck;
         read(_ -> {}); // The tables may not exist yet.
     }
@@ -146,7 +148,7 @@ class LocalContractRegistry implements MeterBinder, SmartInitializingSingleton {
     }
 
     private void check(Declaration declaration, @Nullable Declaration sameId) {
-        sources.forEach(source -> source.checkCompatible(declaration));
+        checks.forEach(check -> check.checkCompatible(declaration));
         if (sameId != null) {
             throw new InvalidContractException(
                     declaration.origin(),

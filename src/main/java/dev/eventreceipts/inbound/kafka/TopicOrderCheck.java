@@ -3,18 +3,14 @@ package dev.eventreceipts.inbound.kafka;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.producer.ProducerProperties;
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
-import dev.eventreceipts.core.revision.ContractSource;
 import dev.eventreceipts.core.revision.Declaration;
+import dev.eventreceipts.core.revision.DeclarationCheck;
 import dev.eventreceipts.core.schema.InvalidContractException;
-import java.util.List;
 import org.springframework.stereotype.Component;
 
-/**
- * Refuses a consumer that would lose the order of a topic's records. It declares no contracts. It is a source so that
- * startup, a reload and {@code POST /contracts/check} all ask it.
- */
+/** Refuses a consumer that would lose the order of a topic's records. */
 @Component
-class TopicOrderCheck implements ContractSource {
+class TopicOrderCheck implements DeclarationCheck {
 
     private static final String PROBLEM =
             "%s gets the records of the topic %s, but has no ordering key, so they would run"
@@ -42,20 +38,5 @@ class TopicOrderCheck implements ContractSource {
                         PROBLEM.formatted(contract.id(), topic.name(), order, Topic.nameSetting(key, "ordered")));
             }
         });
-    }
-
-    @Override
-    public List<Declaration> declarations() {
-        return List.of();
-    }
-
-    @Override
-    public boolean refresh() {
-        return false;
-    }
-
-    @Override
-    public String origin() {
-        return "event-receipts.topics";
     }
 }

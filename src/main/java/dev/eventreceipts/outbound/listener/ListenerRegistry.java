@@ -214,11 +214,6 @@ class ListenerRegistry implements ContractSource, Handler.Source {
     }
 
     @Override
-    public boolean refresh() {
-        return false;
-    }
-
-    @Override
     public String origin() {
         return "the listeners";
     }
