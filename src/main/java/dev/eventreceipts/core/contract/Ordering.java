@@ -81,7 +81,7 @@ public record Ordering(
                 by == null || !isStrict(mode),
                 "/by",
                 "cannot be combined with %s, which keeps the order of arrival".formatted(mode));
-        scope = scope == Scope.SOURCE ? null : scope; // Earlier builds cannot read a stored contract with this member.
+        scope = scope == Scope.SOURCE ? null : scope; // The default has one spelling, so equal contracts compare equal.
         ContractChecks.require(
                 scope == null || mode == EventOrder.STRICT || mode == EventOrder.ONE_AT_A_TIME,
                 "/scope",

@@ -28,7 +28,7 @@ public class PlaceTable {
 
     /**
      * A subquery for the id of the first rejection for which the message with the alias {@code m} must wait; null if
-     * there is none. An earlier build closes a rejection without ending its hold, so the resolution is checked too.
+     * there is none. A stored rejection may be closed although its hold remains, so the resolution is checked too.
      */
     public static final String HOLDER_SQL = """
             (select h.id from event_receipts_rejection h

@@ -286,7 +286,7 @@ public class ContractRegistry {
         return submitted;
     }
 
-    /** This instance's listeners and contract files, for a check by the instances of an earlier release. */
+    /** This instance's listeners and contract files, for a check by the instances that are deployed. */
     public ContractExport export() {
         return ContractExport.of(localContracts.listeners(), isSample() ? List.of() : files.declarations());
     }

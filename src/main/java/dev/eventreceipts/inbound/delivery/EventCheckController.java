@@ -18,8 +18,6 @@ import org.springframework.web.bind.annotation.RestController;
  * Tells a producer's build whether every consumer would accept an event. A check has the credentials, modes and limits
  * of a delivery, and runs both steps of the {@link ValidationService}. It stops before the ledger, so it stores
  * nothing, and cannot see duplicates or identity conflicts.
- *
- * <p>The check has its own path, because an instance of an older release would ignore a flag and record the event.
  */
 @Hidden // deliveries.yaml describes this operation.
 @RestController
