@@ -23,7 +23,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.Nullness;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 import org.springframework.util.StringUtils;
 import tools.jackson.databind.DeserializationFeature;
@@ -157,7 +156,7 @@ final class PayloadMapper {
                 return null;
             }
             Class<?> owner = creator.getDeclaringClass();
-            if (isJavaBean(owner) || KotlinDetector.isKotlinType(owner)) {
+            if (JavaBeanRule.isJavaBean(owner) || KotlinDetector.isKotlinType(owner)) {
                 return null;
             }
             Parameter declared = creator.getParameters()[parameter.getIndex()];
@@ -165,10 +164,6 @@ final class PayloadMapper {
                 return null;
             }
             return declared;
-        }
-
-        private static boolean isJavaBean(Class<?> type) {
-            return !type.isRecord() && ClassUtils.hasConstructor(type);
         }
 
         private static boolean isIgnored(Parameter parameter, Class<?> owner) {

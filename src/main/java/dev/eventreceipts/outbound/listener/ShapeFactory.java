@@ -316,11 +316,11 @@ final class ShapeFactory {
             }
         }
         inspectOtherMembers(type, bean.getValueInstantiator(), description, reading);
-        List<JavaBeanRule.BeanProperty> declared = new ArrayList<>();
+        List<JavaBeanProperty> declared = new ArrayList<>();
         bean.properties().forEachRemaining(property -> {
             if (!property.isIgnorable()) {
                 String javaName = javaNames.getOrDefault(property.getName(), property.getName());
-                declared.add(new JavaBeanRule.BeanProperty(type.getRawClass(), javaName, property));
+                declared.add(new JavaBeanProperty(type.getRawClass(), javaName, property));
             }
         });
         Map<String, JavaBeanRule.Demand> required = beanRule.findRequired(type.getRawClass(), declared, bean, context);
