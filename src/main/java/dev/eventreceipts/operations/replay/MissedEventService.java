@@ -4,18 +4,34 @@ import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.detection.IncidentDetector;
 import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.revision.RevisionPeriod;
 import dev.eventreceipts.core.revision.SubscriptionGap;
+import dev.eventreceipts.core.traffic.ReceiptKind;
+import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.operations.replay.GapCountTable.Count;
 import dev.eventreceipts.operations.replay.MissedEventCounter.Period;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
+import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.query.TextFilter;
+import java.time.LocalDate;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Service;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reports the events that a consumer has missed during a {@link SubscriptionGap}, until a person replays them or
- * dismisses the incident.
+ * Reports the events that a consumer has missed, until a person replays them or dismisses the incident. There are two
+ * kinds of period: a {@link SubscriptionGap}, and a {@link MissedVersion}. Nothing is replayed automatically, because a
+ * producer may send each event in both versions. The traffic statistics show which types have arrived, so a delivery
+ * does no additional work.
  */
 @Service
 public class MissedEventService implements IncidentDetector {
@@ -23,26 +39,70 @@ public class MissedEventService implements IncidentDetector {
     /** How the {@link Finding#cause} of a gap begins. */
     public static final String CAUSE_PREFIX = "subscription-gap:";
 
+    /** How the cause of a missed version begins. Dismissals are stored under the cause, so it must not change. */
+    private static final String VERSION_PREFIX = "version:";
+
+    /** Limits a consumer's open incidents, because a producer can send any number of versions. The others follow. */
+    private static final int MAX_PER_CONSUMER = 20;
+
     private final ContractRegistry contracts;
+    private final Traffic traffic;
     private final MissedEventCounter counter;
     private final GapCountTable gapCounts;
+    private final DatabaseClock clock;
 
-    MissedEventService(ContractRegistry contracts, MissedEventCounter counter, GapCountTable gapCounts) {
+    // This object's monitor guards the fields below.
+
+    /** A dismissal is permanent, so it needs no more queries. */
+    private final Set<Key> dismissed = new HashSet<>();
+
+    /** The earlier months had nothing to report for the {@link #examined} revisions, so they are not read again. */
+    private LocalDate firstMonth = LocalDate.EPOCH;
+
+    private List<RevisionPeriod> examined = List.of();
+
+    private record Key(String consumer, String cause) {
+
+        static Key of(MissedVersion version) {
+            return new Key(version.consumer(), VERSION_PREFIX + version.type());
+        }
+    }
+
+    /** @param replayable null until the consumer subscribes to the type */
+    private record Report(MissedVersion version, @Nullable MissedEvents replayable) {}
+
+    MissedEventService(
+            ContractRegistry contracts,
+            Traffic traffic,
+            MissedEventCounter counter,
+            GapCountTable gapCounts,
+            DatabaseClock clock) {
         this.contracts = contracts;
+        this.traffic = traffic;
         this.counter = counter;
         this.gapCounts = gapCounts;
+        this.clock = clock;
     }
 
     @Override
     public List<Finding> detect() {
-        return findMissed(contracts.findGaps()).stream()
-                .map(MissedEventService::describe)
+        return Stream.concat(
+                        findMissed(contracts.findGaps()).stream().map(MissedEventService::describe),
+                        findVersions().stream().map(MissedEventService::describe))
                 .toList();
     }
 
-    /** The consumer's gaps that have been neither replayed nor dismissed, oldest first. */
-    public List<MissedEvents> find(String consumer) {
-        return findMissed(contracts.findGaps(consumer));
+    /** The events to replay for an incident; empty if it is closed, or the consumer does not subscribe to them yet. */
+    public Optional<EventFilter> findPeriod(String consumer, String cause) {
+        Optional<MissedEvents> missed = cause.startsWith(CAUSE_PREFIX)
+                ? findMissed(contracts.findGaps(consumer)).stream()
+                        .filter(gap -> gap.cause().equals(cause))
+                        .findFirst()
+                : findVersions().stream()
+                        .filter(report -> Key.of(report.version).equals(new Key(consumer, cause)))
+                        .findFirst()
+                        .map(Report::replayable);
+        return missed.map(MissedEvents::period);
     }
 
     /** Closes a gap or a {@link MissedVersion} for good, without a replay. Returns false if it was closed already. */
@@ -79,5 +139,93 @@ public class MissedEventService implements IncidentDetector {
                         .formatted(missed.warning() == null ? "To" : missed.warning() + " Otherwise, to", request),
                 missed.total(),
                 Objects.requireNonNull(period.from()));
+    }
+
+    private synchronized List<Report> findVersions() {
+        contracts.freshIfAvailable(); // Loads the periods.
+        List<RevisionPeriod> periods = contracts.periods();
+        if (!periods.equals(examined)) {
+            examined = periods;
+            firstMonth = LocalDate.EPOCH;
+        }
+        List<Report> reports = MissedVersion.findAll(periods, () -> traffic.findRecordedTypes(firstMonth)).stream()
+                .collect(Collectors.groupingBy(MissedVersion::consumer))
+                .values()
+                .stream()
+                .flatMap(versions -> versions.stream()
+                        .map(this::toReport)
+                        .filter(Optional::isPresent)
+                        .limit(MAX_PER_CONSUMER)
+                        .map(Optional::orElseThrow))
+                .toList();
+        firstMonth = reports.stream()
+                .map(report -> report.version.month())
+                .reduce(
+                        ReceiptKind.periodOf(clock.instant()).minusMonths(1),
+                        BinaryOperator.minBy(LocalDate::compareTo));
+        return reports;
+    }
+
+    private Optional<Report> toReport(MissedVersion version) {
+        Key key = Key.of(version);
+        RevisionPeriod subscribed = version.subscribed();
+        if (dismissed.contains(key)) {
+            return Optional.empty();
+        }
+        if (subscribed == null) {
+            return isDismissed(key) ? Optional.empty() : Optional.of(new Report(version, null));
+        }
+        // The count has its own key, so that a replay closes only this period, whereas a dismissal closes the type.
+        var period = new Period(
+                key.consumer,
+                subscribed.number() + ":" + key.cause,
+                TextFilter.escape(version.type()),
+                version.from(),
+                subscribed.from());
+        return counter.findMissed(period, _ -> true)
+                .filter(_ -> !isDismissed(key))
+                .map(missed -> new Report(version, missed));
+    }
+
+    private boolean isDismissed(Key key) {
+        gapCounts.find(key.consumer, key.cause).ifPresent(_ -> dismissed.add(key));
+        return dismissed.contains(key);
+    }
+
+    private static Finding describe(Report report) {
+        MissedVersion version = report.version;
+        MissedEvents missed = report.replayable;
+        if (missed == null) {
+            return toFinding(
+                    version,
+                    "does not get",
+                    ("It subscribes to %s, but events of the type %s have arrived for other consumers. If it needs them,"
+                                    + " add that type to its listener or contract. This incident then offers their replay."
+                                    + " If the producer sends each event in both versions, dismiss this incident instead,"
+                                    + " because the consumer would process each event twice.")
+                            .formatted(version.ownType(), version.type()),
+                    0);
+        }
+        return toFinding(
+                version,
+                missed.summary() + " of",
+                ("They arrived while it subscribed only to %s. If the producer sent each event in both versions, dismiss"
+                                + " this incident, because a replay would repeat the effects. Otherwise, choose Replay"
+                                + " this period in the console, or POST %s to /replays.")
+                        .formatted(
+                                version.ownType(),
+                                JsonMapper.shared().writeValueAsString(new Selection(null, missed.period()))),
+                missed.total());
+    }
+
+    private static Finding toFinding(MissedVersion version, String predicate, String detail, long count) {
+        return new Finding(
+                IncidentKind.VERSION_MISSED,
+                version.consumer(),
+                Key.of(version).cause,
+                "The consumer %s %s the type %s".formatted(version.consumer(), predicate, version.type()),
+                detail,
+                count,
+                version.since());
     }
 }

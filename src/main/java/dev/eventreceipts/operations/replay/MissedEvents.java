@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * @param cause identifies the gap's incident among those of its consumer
  * @param warning see {@link ReplayPreview#warning}
  */
-public record MissedEvents(
+record MissedEvents(
         String cause,
         EventFilter period,
         long total,
@@ -17,7 +17,7 @@ public record MissedEvents(
         @Nullable String warning) {
 
     /** Continues a sentence that begins with the consumer, such as "has missed 5 events". */
-    public String summary() {
+    String summary() {
         if (total == 0) {
             return "may have missed events";
         }

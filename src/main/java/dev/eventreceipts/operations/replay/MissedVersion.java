@@ -6,9 +6,18 @@ import dev.eventreceipts.core.revision.RevisionPeriod;
 import dev.eventreceipts.core.traffic.Traffic.RecordedType;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,8 +40,40 @@ record MissedVersion(
         LocalDate month,
         @Nullable RevisionPeriod subscribed) {
 
+    /** Compares the recorded types with the consumers' revisions, and returns the oldest finding first. */
+    static Collection<MissedVersion> findAll(List<RevisionPeriod> periods, Supplier<List<RecordedType>> types) {
+        Map<String, List<RevisionPeriod>> histories =
+                periods.stream().collect(Collectors.groupingBy(RevisionPeriod::consumer));
+        if (histories.size() < 2) {
+            return List.of();
+        }
+        Map<String, Set<String>> consumers = groupByTypeWithoutVersion(periods);
+        Map<List<String>, MissedVersion> found = new LinkedHashMap<>();
+        for (RecordedType recorded : types.get()) {
+            consumers.getOrDefault(TypeVersion.stripSuffix(recorded.type()), Set.of()).stream()
+                    .filter(consumer -> !consumer.equals(recorded.consumer()))
+                    .flatMap(consumer -> find(Objects.requireNonNull(histories.get(consumer)), recorded).stream())
+                    .forEach(version ->
+                            found.merge(List.of(version.consumer, version.type), version, MissedVersion::merge));
+        }
+        return found.values();
+    }
+
+    private static Map<String, Set<String>> groupByTypeWithoutVersion(List<RevisionPeriod> periods) {
+        Map<String, Set<String>> consumers = new HashMap<>();
+        for (RevisionPeriod period : periods) {
+            ConsumerContract contract = period.subscription();
+            for (String type : contract == null ? List.<String>of() : contract.types()) {
+                consumers
+                        .computeIfAbsent(TypeVersion.stripSuffix(type), _ -> new HashSet<>())
+                        .add(period.consumer());
+            }
+        }
+        return consumers;
+    }
+
     /** @param history the periods of one consumer, oldest first */
-    static Optional<MissedVersion> find(List<RevisionPeriod> history, RecordedType recorded) {
+    private static Optional<MissedVersion> find(List<RevisionPeriod> history, RecordedType recorded) {
         List<Boolean> subscribes = history.stream()
                 .map(period -> period.subscribesTo(recorded.type(), recorded.producer()))
                 .toList();

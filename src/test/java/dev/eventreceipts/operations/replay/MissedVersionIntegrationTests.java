@@ -3,6 +3,8 @@ package dev.eventreceipts.operations.replay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.eventreceipts.core.detection.Finding;
+import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.fixtures.Browsers;
 import dev.eventreceipts.fixtures.OnH2;
@@ -250,8 +252,10 @@ class MissedVersionIntegrationTests {
             declare("rolled-back", "types: [goods.moved, goods.moved.v2]");
 
             assertThat(findIncidents("rolled-back")).isEmpty();
-            assertThat(running.bean(MissedEventService.class).find("rolled-back"))
-                    .hasSize(1);
+            assertThat(running.bean(MissedEventService.class).detect())
+                    .filteredOn(finding -> finding.subject().equals("rolled-back"))
+                    .extracting(Finding::kind)
+                    .containsExactly(IncidentKind.EVENTS_MISSING);
         }
 
         private void replay(String request) {

@@ -287,7 +287,8 @@ class RollbackIntegrationTests {
                 send("note.intended", "unwanted");
             }
 
-            assertThat(running.bean(MissedEventService.class).find("intended")).isEmpty();
+            assertThat(running.bean(MissedEventService.class).detect())
+                    .noneMatch(finding -> finding.subject().equals("intended"));
         }
 
         @Test
@@ -298,7 +299,8 @@ class RollbackIntegrationTests {
 
             declare("quiet", "from: [ci], types: [note.quiet, note.loud]");
 
-            assertThat(running.bean(MissedEventService.class).find("quiet")).isEmpty();
+            assertThat(running.bean(MissedEventService.class).detect())
+                    .noneMatch(finding -> finding.subject().equals("quiet"));
         }
 
         @Test
