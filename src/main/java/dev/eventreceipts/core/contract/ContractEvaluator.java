@@ -150,7 +150,7 @@ final class ContractEvaluator {
     Optional<Ordering.Key> findKeyInRejected(Ordering order) {
         AcceptedVersion accepted = match.accepted();
         JsonNode data = accepted == null ? UnlabelledJson.read(event) : accepted.read(event, true);
-        Map<String, JsonNode> values = new HashMap<>();
+        Map<String, Binding.Found> values = new HashMap<>();
         for (Field field : part.reads()) {
             if (order.key().contains(field.name()) || field.name().equals(order.by())) {
                 JsonNode value = data == null
@@ -158,10 +158,12 @@ final class ContractEvaluator {
                         : accepted == null
                                 ? data.at(field.placeIn(data))
                                 : newProjection(accepted, data).readValue(field, event);
-                values.put(field.name(), value == null ? MissingNode.getInstance() : value);
+                JsonNode found = value == null ? MissingNode.getInstance() : value;
+                values.put(field.name(), new Binding.Found(found, field.pointer()));
             }
         }
-        return order.findIn(event, values);
+        List<Violation> ignored = new ArrayList<>();
+        return Optional.ofNullable(order.read(contract.id(), event, values, ignored));
     }
 
     /** Whether the contract needs values from Avro data, but has no schema to decode this version. */

@@ -204,7 +204,7 @@ public record Ordering(
     /**
      * Reads the key of an event.
      *
-     * @param fields all fields that the consumer reads
+     * @param fields at least the fields of the key and of {@code by}
      * @param violations receives the reason if the event lacks a part of its key
      * @return null if the event lacks a part of its key, or if it is a Kafka record that needs no order
      */
@@ -236,29 +236,6 @@ public record Ordering(
             return null;
         }
         return new Key(this, value, count.value().longValue());
-    }
-
-    /**
-     * Reads the key of a rejected event; empty if a part is missing or unusable.
-     *
-     * @param fields the value of each field of the key and of {@code by}, or a missing node
-     */
-    Optional<Key> findIn(ValidEvent event, Map<String, JsonNode> fields) {
-        List<String> parts = new ArrayList<>();
-        for (String name : key) {
-            JsonNode field = fields.get(name);
-            String part = field == null ? event.attribute(name) : asText(field);
-            if (part == null || part.isEmpty()) {
-                return Optional.empty();
-            }
-            parts.add(part);
-        }
-        if (by == null) {
-            return Optional.of(new Key(this, join(parts), null));
-        }
-        return Optional.ofNullable(fields.get(by))
-                .filter(count -> count.isNumber() && count.canConvertToLong())
-                .map(count -> new Key(this, join(parts), count.longValue()));
     }
 
     /**
