@@ -19,8 +19,18 @@ import tools.jackson.databind.node.StringNode;
  *
  * <p>A comparison needs its value. For example, {@code /status=paid} can neither filter nor pass <code>
  * {"state": "paid"}</code>, because the producer may have renamed the member. The result is then a violation.
+ *
+ * @param version the integer of the event's schema version
+ * @param fieldReader returns the value that the consumer sees, or null if the field violates the contract
  */
-final class ConditionEvaluator {
+record ConditionEvaluator(
+        String consumer,
+        ContractPart part,
+        AcceptedVersion accepted,
+        long version,
+        ValidEvent event,
+        JsonNode data,
+        Function<Field, @Nullable JsonNode> fieldReader) {
 
     /**
      * @param filters whether the event fails the condition
@@ -34,35 +44,6 @@ final class ConditionEvaluator {
         static Result of(Condition condition, JsonNode value) {
             return new Result(!condition.holdsFor(value), null);
         }
-    }
-
-    private final String consumer;
-    private final ContractPart part;
-    private final AcceptedVersion accepted;
-    private final long version;
-    private final ValidEvent event;
-    private final JsonNode data;
-    private final Function<Field, @Nullable JsonNode> fieldReader;
-
-    /**
-     * @param version the integer of the event's schema version
-     * @param fieldReader returns the value that the consumer sees, or null if the field violates the contract
-     */
-    ConditionEvaluator(
-            String consumer,
-            ContractPart part,
-            AcceptedVersion accepted,
-            long version,
-            ValidEvent event,
-            JsonNode data,
-            Function<Field, @Nullable JsonNode> fieldReader) {
-        this.consumer = consumer;
-        this.part = part;
-        this.accepted = accepted;
-        this.version = version;
-        this.event = event;
-        this.data = data;
-        this.fieldReader = fieldReader;
     }
 
     Result test(Condition condition) {

@@ -56,10 +56,11 @@ public interface SchemaFiles {
             String path = StringUtils.cleanPath(name);
             files.put(path, new SchemaFile(path, text, budget));
         });
-        return new SchemaFiles() {
+        record InMemory(Map<String, SchemaFile> byPath, List<String> unreadable, ParsingBudget budget)
+                implements SchemaFiles {
             @Override
             public String text(String path) {
-                SchemaFile file = files.get(StringUtils.cleanPath(path));
+                SchemaFile file = byPath.get(StringUtils.cleanPath(path));
                 if (file == null) {
                     throw new InvalidContractException(
                             "",
@@ -68,21 +69,7 @@ public interface SchemaFiles {
                 }
                 return file.text();
             }
-
-            @Override
-            public Map<String, SchemaFile> byPath() {
-                return files;
-            }
-
-            @Override
-            public List<String> unreadable() {
-                return unreadable;
-            }
-
-            @Override
-            public ParsingBudget budget() {
-                return budget;
-            }
-        };
+        }
+        return new InMemory(files, unreadable, budget);
     }
 }
