@@ -1,6 +1,5 @@
 package dev.eventreceipts.core.cloudevent;
 
-import dev.eventreceipts.core.cloudevent.EventValidator.Origin;
 import dev.eventreceipts.core.cloudevent.ReadResult.Invalid;
 import dev.eventreceipts.core.cloudevent.ReadResult.Item;
 import dev.eventreceipts.core.cloudevent.ReadResult.Valid;
@@ -67,9 +66,7 @@ public final class CloudEventReader {
      * @param producer null where no producers are configured
      */
     public ValidEvent withStrayVersion(ValidEvent recorded, @Nullable String producer) {
-        return originOf(producer) == EventValidator.Origin.WEBHOOK
-                ? recorded
-                : recorded.withStrayVersion(rules.schemaVersion());
+        return sendsWebhooks(producer) ? recorded : recorded.withStrayVersion(rules.schemaVersion());
     }
 
     /** Where an event's data has its schema version. */
@@ -238,12 +235,12 @@ public final class CloudEventReader {
     }
 
     private ReadResult readSingle(RawEvent raw, Delivery delivery) {
-        return new EventValidator(rules, raw, originOf(delivery.producer())).validate(delivery);
+        return new EventValidator(rules, raw, sendsWebhooks(delivery.producer())).validate(delivery);
     }
 
-    private Origin originOf(@Nullable String producer) {
+    private boolean sendsWebhooks(@Nullable String producer) {
         boolean isProvider = producer != null && webhooks.containsKey(producer);
-        return isProvider || OwnEvents.PRODUCER.equals(producer) ? Origin.WEBHOOK : Origin.PRODUCER;
+        return isProvider || OwnEvents.PRODUCER.equals(producer);
     }
 
     /**

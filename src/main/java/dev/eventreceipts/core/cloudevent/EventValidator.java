@@ -42,24 +42,14 @@ final class EventValidator {
     private static final String TEXT =
             "must be a non-empty string without control characters, noncharacters and lone surrogates";
 
-    /** Where an event comes from, which decides the rules that apply to it. */
-    enum Origin {
-        /** A producer of CloudEvents, which must follow the configured {@link EventRules}. */
-        PRODUCER,
-
-        /**
-         * A provider or the receiver itself. Their events need no subject or schema version, and may have any source.
-         */
-        WEBHOOK
-    }
-
     private final EventRules rules;
     private final RawEvent raw;
     private final boolean isWebhook;
     private final List<Violation> violations = new ArrayList<>(0);
 
-    EventValidator(EventRules rules, RawEvent raw, Origin origin) {
-        this.isWebhook = origin == Origin.WEBHOOK;
+    /** @param isWebhook whether it is from a provider or the receiver itself; see {@link EventRules#forWebhooks} */
+    EventValidator(EventRules rules, RawEvent raw, boolean isWebhook) {
+        this.isWebhook = isWebhook;
         this.rules = isWebhook ? rules.forWebhooks() : rules;
         this.raw = raw;
     }
