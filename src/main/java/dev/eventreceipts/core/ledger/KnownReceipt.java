@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param namedVersion the schema version in the event's row, as JSON; null if the event named none
  * @param hasRequest whether the event's row has the original HTTP request, which {@code forward-to} passes on
  * @param dataRemoved whether retention or an erasure has removed the event's data
- * @param projectionRemoved whether retention or an erasure has removed the values that the consumer read
  * @param fingerprint see {@link DuplicateRule}; null if the receipt has none
  */
 record KnownReceipt(
@@ -23,7 +22,7 @@ record KnownReceipt(
         @Nullable String namedVersion,
         boolean hasRequest,
         boolean dataRemoved,
-        boolean projectionRemoved,
+
         @Nullable Long fingerprint) {
 
     UUID id() {
@@ -45,11 +44,6 @@ record KnownReceipt(
     boolean hasFingerprintOf(Candidate.Valid candidate) {
         return fingerprint != null
                 && fingerprint.equals(candidate.fingerprints().of(view.consumer()));
-    }
-
-    /** Whether retention or an erasure has removed the event's data, or the values that the consumer read from it. */
-    boolean lacksData() {
-        return projectionRemoved || dataRemoved;
     }
 
     boolean isFiltered() {

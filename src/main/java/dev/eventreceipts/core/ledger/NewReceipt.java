@@ -114,8 +114,7 @@ record NewReceipt(
                 extensionsAsJson(),
                 Objects.toString(event.schemaVersion(), null),
                 hasRequest,
-                false,
-                false,
+                /* dataRemoved= */ false,
                 fingerprint());
     }
 }

@@ -203,11 +203,6 @@ public class RecordedEvent {
         return extensions == null ? "{}" : extensions;
     }
 
-    /** The schema version that the event names, an integer or a string; null if it names none. */
-    public @Nullable String schemaVersion() {
-        return schemaVersion;
-    }
-
     /** See {@link ValidEvent#versionName()}. */
     public @Nullable String versionName() {
         return ValidEvent.versionName(parseVersion(schemaVersion));
@@ -261,11 +256,6 @@ public class RecordedEvent {
     /** The trace context that each attempt to send the event continues; null if the event has none. */
     public @Nullable TraceContext trace() {
         return traceparent == null ? null : new TraceContext(traceparent, tracestate);
-    }
-
-    /** When the row was written, which is the time in its key. */
-    public Instant storedAt() {
-        return receivedAt;
     }
 
     /** When the event was first delivered, even if it was rejected then. */

@@ -35,7 +35,6 @@ public class StoredReceipt {
     private Instant recordedAt;
     private @Nullable Instant lastDuplicateAt;
     private long duplicates;
-    private long kind;
     private long schemaVersion;
     private int resultVersion;
     private boolean inputDiffered;
@@ -66,7 +65,6 @@ public class StoredReceipt {
         this.recordedAt = SqlValues.readInstant(row, "recorded_at");
         this.lastDuplicateAt = SqlValues.readNullableInstant(row, "last_duplicate_at");
         this.duplicates = row.getLong("duplicates");
-        this.kind = row.getLong("kind");
         this.schemaVersion = row.getLong("schema_version");
         this.resultVersion = row.getInt("result_version");
         this.inputDiffered = row.getBoolean("input_differed");
@@ -117,11 +115,6 @@ public class StoredReceipt {
 
     public String consumer() {
         return consumer;
-    }
-
-    /** The id of the {@code ReceiptKind} under which the traffic statistics count this receipt. */
-    public long kind() {
-        return kind;
     }
 
     public long schemaVersion() {

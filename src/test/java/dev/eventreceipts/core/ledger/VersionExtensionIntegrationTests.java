@@ -68,8 +68,8 @@ class VersionExtensionIntegrationTests {
 
         after.client().postJson("/rejections/" + rejection + "/replay", "{}");
 
-        assertThat(loadEventOf("first").schemaVersion()).isNull();
-        assertThat(loadEventOf("second").schemaVersion()).isEqualTo("2");
+        assertThat(loadEventOf("first").view().schemaVersion()).isNull();
+        assertThat(loadEventOf("second").view().schemaVersion()).isEqualTo("2");
     }
 
     private Response sendVersion2(RunningReceiver instance, String type) {
