@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.rejection;
 
 import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.RecordMapper;
 import dev.eventreceipts.support.database.Rows;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.database.SqlWriter;
@@ -78,15 +79,10 @@ public class OpenRejectionTable {
     }
 
     public List<LastRejection> findLastRejections(List<UUID> ids) {
-        return jdbc.query(
-                "select id, consumer, producer, reason, last_seen_at from event_receipts_rejection where id = any(?)",
-                (row, _) -> new LastRejection(
-                        row.getObject("id", UUID.class),
-                        row.getString("consumer"),
-                        row.getString("producer"),
-                        row.getString("reason"),
-                        SqlValues.readInstant(row, "last_seen_at")),
-                SqlValues.ids(ids));
+        String select = """
+                select id as rejectionId, consumer, producer, reason, last_seen_at as at
+                from event_receipts_rejection where id = any(?)""";
+        return jdbc.query(select, new RecordMapper<>(LastRejection.class), SqlValues.ids(ids));
     }
 
     /** Locks those of the rejections that are still open, and returns them in the given order. */

@@ -2,6 +2,7 @@ package dev.eventreceipts.core.rejection;
 
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.Reason;
+import dev.eventreceipts.support.database.RecordMapper;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.query.CappedCount;
 import dev.eventreceipts.support.query.Slice;
@@ -244,23 +245,16 @@ public class RejectionQueries {
     public Optional<CauseCount> countCause(RejectionCause cause, List<Resolution> resolutions) {
         String select = """
                 select c.*
-                from (select count(*) as inputs, min(first_seen_at) as first_at, max(last_seen_at) as last_at
+                from (select count(*) as count, min(first_seen_at) as firstSeenAt, max(last_seen_at) as lastSeenAt
                     from event_receipts_rejection where resolution in (:resolutions) and cause = :cause) c
-                where inputs > 0""";
+                where c.count > 0""";
         return jdbc.sql(select)
                 .param(
                         "resolutions",
                         resolutions.stream().map(Resolution::toString).toList())
                 .param("cause", cause.hash())
-                .query(RejectionQueries::readCauseCount)
+                .query(new RecordMapper<>(CauseCount.class))
                 .optional();
-    }
-
-    private static CauseCount readCauseCount(ResultSet row, int number) throws SQLException {
-        return new CauseCount(
-                row.getLong("inputs"),
-                row.getTimestamp("first_at").toInstant(),
-                row.getTimestamp("last_at").toInstant());
     }
 
     /**
@@ -289,25 +283,16 @@ public class RejectionQueries {
      */
     public List<SourceCount> countBySource(int newest) {
         return jdbc.sql("""
-                        select consumer, producer, type, source, schema_version, reason,
-                            count(*) as inputs, min(first_seen_at), max(last_seen_at)
+                        select consumer, producer, type, source, schema_version as schemaVersion, reason,
+                            count(*) as count, min(first_seen_at) as firstSeenAt, max(last_seen_at) as lastSeenAt
                         from (select consumer, producer, left(type, 1000) as type, left(source, 1000) as source,
                                 schema_version, reason, first_seen_at, last_seen_at
                             from event_receipts_rejection order by first_seen_at desc, id desc limit ?) newest
                         where type is not null and source is not null
                         group by consumer, producer, type, source, schema_version, reason
-                        order by inputs desc limit 5000""")
+                        order by count(*) desc limit 5000""")
                 .param(newest)
-                .query((row, _) -> new SourceCount(
-                        row.getString(1),
-                        row.getString(2),
-                        row.getString(3),
-                        row.getString(4),
-                        row.getString(5),
-                        row.getString(6),
-                        row.getLong(7),
-                        row.getTimestamp(8).toInstant(),
-                        row.getTimestamp(9).toInstant()))
+                .query(new RecordMapper<>(SourceCount.class))
                 .list();
     }
 }

@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.traffic;
 
 import dev.eventreceipts.core.cloudevent.Ids;
+import dev.eventreceipts.support.database.RecordMapper;
 import dev.eventreceipts.support.query.Position;
 import dev.eventreceipts.support.query.TextFilter;
 import java.sql.Array;
@@ -200,14 +201,10 @@ public class Traffic {
      */
     public List<LastReceipt> findLastReceipts(Instant now) {
         return jdbc.sql("""
-                        select producer, consumer, filtered, max(last_at) from event_receipts_traffic
+                        select producer, consumer, filtered, max(last_at) as at from event_receipts_traffic
                         where period >= ? and events > 0 group by producer, consumer, filtered""")
                 .param(ReceiptKind.periodOf(now).minusMonths(1))
-                .query((row, _) -> new LastReceipt(
-                        row.getString(1),
-                        row.getString(2),
-                        row.getBoolean(3),
-                        row.getTimestamp(4).toInstant()))
+                .query(new RecordMapper<>(LastReceipt.class))
                 .list();
     }
 
@@ -218,17 +215,12 @@ public class Traffic {
     /** Finds the types that were recorded or filtered in this month or later, the oldest first. */
     public List<RecordedType> findRecordedTypes(LocalDate firstMonth) {
         return jdbc.sql("""
-                        select type, producer, consumer, min(first_at), max(last_at), period from event_receipts_traffic t
+                        select type, producer, consumer, min(first_at) as first, max(last_at) as last, period as "month"
+                        from event_receipts_traffic t
                         where period >= ? and (events > 0 or %s)
                         group by period, type, producer, consumer order by min(first_at), type""".formatted(usage.hasReceiptsSql("t.id")))
                 .param(firstMonth)
-                .query((row, _) -> new RecordedType(
-                        row.getString(1),
-                        row.getString(2),
-                        row.getString(3),
-                        row.getTimestamp(4).toInstant(),
-                        row.getTimestamp(5).toInstant(),
-                        row.getObject(6, LocalDate.class)))
+                .query(new RecordMapper<>(RecordedType.class))
                 .list();
     }
 

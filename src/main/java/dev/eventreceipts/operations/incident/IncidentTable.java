@@ -3,6 +3,7 @@ package dev.eventreceipts.operations.incident;
 import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
+import dev.eventreceipts.support.database.RecordMapper;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.database.SqlWriter;
 import java.sql.ResultSet;
@@ -17,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.jdbc.core.DataClassRowMapper;
 import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.core.namedparam.MapSqlParameterSource;
 import org.springframework.jdbc.core.namedparam.SqlParameterSource;
@@ -167,7 +167,7 @@ class IncidentTable {
     }
 
     /** Maps columns to the record's components by name, with custom conversions for enums and for timestamps. */
-    private static final class IncidentMapper extends DataClassRowMapper<Incident> {
+    private static final class IncidentMapper extends RecordMapper<Incident> {
 
         IncidentMapper() {
             super(Incident.class);
@@ -182,8 +182,7 @@ class IncidentTable {
                 return SqlValues.findConstant(Incident.Notified.class, row.getString(index))
                         .orElse(Incident.Notified.OPENED);
             }
-            // PostgreSQL's driver cannot read an Instant, and Spring's fallback costs an exception for each value.
-            return super.getColumnValue(row, index, type == Instant.class ? OffsetDateTime.class : type);
+            return super.getColumnValue(row, index, type);
         }
     }
 }

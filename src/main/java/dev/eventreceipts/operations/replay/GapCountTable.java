@@ -1,6 +1,7 @@
 package dev.eventreceipts.operations.replay;
 
 import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.RecordMapper;
 import dev.eventreceipts.support.database.SqlValues;
 import java.time.Instant;
 import java.util.List;
@@ -35,13 +36,9 @@ class GapCountTable {
     Optional<Count> find(String consumer, String cause) {
         return database.shared()
                 .sql(
-                        "select total, complete, warning, last_replay_at from event_receipts_gap_count where consumer = ? and cause = ?")
+                        "select total, complete, warning, last_replay_at as lastReplayAt from event_receipts_gap_count where consumer = ? and cause = ?")
                 .params(consumer, cause)
-                .query((row, _) -> new Count(
-                        row.getLong("total"),
-                        row.getBoolean("complete"),
-                        row.getString("warning"),
-                        SqlValues.readInstant(row, "last_replay_at")))
+                .query(new RecordMapper<>(Count.class))
                 .optional();
     }
 

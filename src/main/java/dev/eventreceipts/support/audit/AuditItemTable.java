@@ -1,11 +1,13 @@
 package dev.eventreceipts.support.audit;
 
 import dev.eventreceipts.support.database.Database;
+import dev.eventreceipts.support.database.RecordMapper;
 import dev.eventreceipts.support.database.Rows;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.database.SqlWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
@@ -63,13 +65,8 @@ public class AuditItemTable {
      */
     public List<UUID> findIds(UUID entry, String path) {
         String select = "select target from event_receipts_audit_item where at = ? and entry = ?";
-        return writer
-                .jdbc()
-                .query(
-                        "select at from event_receipts_audit_entry where id = ?",
-                        (row, _) -> SqlValues.timestamp(SqlValues.readInstant(row, "at")),
-                        entry)
-                .stream()
+        String selectTime = "select at from event_receipts_audit_entry where id = ?";
+        return writer.jdbc().queryForList(selectTime, OffsetDateTime.class, entry).stream()
                 .flatMap(at -> writer.jdbc().query(select, (row, _) -> row.getString(1), at, entry).stream())
                 .filter(target -> target.startsWith(path))
                 .map(target -> UUID.fromString(target.substring(path.length())))
@@ -79,16 +76,6 @@ public class AuditItemTable {
     /** The last 50 actions on the items with these paths, newest first. */
     public List<Action> find(List<String> targets) {
         Object paths = SqlValues.array(String.class, targets);
-        return writer.jdbc()
-                .query(
-                        findSql,
-                        (row, _) -> new Action(
-                                SqlValues.readInstant(row, "at"),
-                                row.getString("operator"),
-                                row.getString("action"),
-                                row.getString("reason"),
-                                row.getString("target")),
-                        paths,
-                        paths);
+        return writer.jdbc().query(findSql, new RecordMapper<>(Action.class), paths, paths);
     }
 }
