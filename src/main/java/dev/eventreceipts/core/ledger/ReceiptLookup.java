@@ -6,7 +6,6 @@ import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.support.database.Database;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -54,20 +53,6 @@ public class ReceiptLookup {
     }
 
     private static Receipt toReceipt(ReceiptView view) {
-        return new ImmutableReceipt(
-                view.id(),
-                view.consumer(),
-                Objects.requireNonNull(view.event().source()),
-                Objects.requireNonNull(view.event().id()),
-                Objects.requireNonNull(view.event().type()),
-                view.event().subject(),
-                view.producer(),
-                view.inputSchemaVersion(),
-                view.inputSchemaVersionName(),
-                view.resultVersion(),
-                JsonValues.parse(view.projection()),
-                view.recordedAt(),
-                false,
-                0);
+        return ImmutableReceipt.of(view, JsonValues.parse(view.projection()), /* overtaken= */ false, /* attempt= */ 0);
     }
 }

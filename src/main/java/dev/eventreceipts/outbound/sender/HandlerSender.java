@@ -8,7 +8,6 @@ import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.ledger.ImmutableReceipt;
 import dev.eventreceipts.core.ledger.ReceiptView;
-import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.schema.JsonValues;
@@ -38,6 +37,7 @@ import org.slf4j.event.Level;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.util.Assert;
 import org.springframework.util.ReflectionUtils;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
 /**
@@ -330,22 +330,7 @@ final class HandlerSender implements Sender {
     private Receipt toReceipt(OutboxMessage message, ReceiptView values) {
         // A listener gets the projection of its current record instead of the stored one.
         boolean needsProjection = interceptor != null || !handler.readsValuesItself();
-        StoredReceipt stored = message.receipt();
-        RecordedEvent event = stored.event();
-        return new ImmutableReceipt(
-                stored.id(),
-                stored.consumer(),
-                event.source(),
-                event.eventId(),
-                event.type(),
-                event.subject(),
-                event.producer(),
-                stored.schemaVersion(),
-                event.versionName(),
-                values.resultVersion(),
-                needsProjection ? JsonValues.parse(values.projection()) : MissingNode.getInstance(),
-                stored.recordedAt(),
-                message.overtaken(),
-                message.attempts());
+        JsonNode projection = needsProjection ? JsonValues.parse(values.projection()) : MissingNode.getInstance();
+        return ImmutableReceipt.of(values, projection, message.overtaken(), message.attempts());
     }
 }
