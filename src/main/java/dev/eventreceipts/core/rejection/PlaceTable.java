@@ -7,7 +7,6 @@ import dev.eventreceipts.support.database.SqlValues;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -102,10 +101,7 @@ public class PlaceTable {
     static Rows<NewRejection> withPlaces(Rows<NewRejection> rows) {
         return rows.column("holds", UUID.class, ifPlaced(NewPlace::key))
                 .column("place", Integer.class, ifPlaced(NewPlace::index))
-                .column(
-                        "arrived_at",
-                        OffsetDateTime.class,
-                        ifPlaced(place -> place.arrivedAt == null ? null : SqlValues.timestamp(place.arrivedAt)));
+                .timeColumn("arrived_at", ifPlaced(NewPlace::arrivedAt));
     }
 
     private static <V> Function<NewRejection, @Nullable V> ifPlaced(Function<NewPlace, @Nullable V> value) {
@@ -185,7 +181,7 @@ public class PlaceTable {
     public static Rows<Place> toRows(List<Place> places) {
         return new Rows<>("event_receipts_rejection", places, "id", Place::rejection)
                 .column("holds", UUID.class, Place::key)
-                .column("arrived_at", OffsetDateTime.class, place -> SqlValues.timestamp(place.arrivedAt))
+                .timeColumn("arrived_at", Place::arrivedAt)
                 .column("place", Integer.class, Place::index);
     }
 

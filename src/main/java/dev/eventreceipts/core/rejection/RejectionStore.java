@@ -10,7 +10,6 @@ import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.database.SqlWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -333,9 +332,9 @@ public class RejectionStore {
 
     private Rows<NewRejection> toRows(List<NewRejection> rejections, Instant now) {
         return PlaceTable.withPlaces(new Rows<>(TABLE, rejections, "id", NewRejection::id))
-                .column("first_seen_at", OffsetDateTime.class, each -> SqlValues.timestamp(each.firstSeenAt()))
+                .timeColumn("first_seen_at", each -> each.firstSeenAt())
                 // Inserted with its final value, so that a following COUNT_DELIVERY changes no index.
-                .column("last_seen_at", OffsetDateTime.class, each -> SqlValues.timestamp(each.lastSeenAt(now)))
+                .timeColumn("last_seen_at", each -> each.lastSeenAt(now))
                 // Why it was rejected
                 .column("state", String.class, each -> each.details().state().text())
                 .column("reason", String.class, each -> indexable(each.details().reason()))

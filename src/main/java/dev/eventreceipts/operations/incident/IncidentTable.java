@@ -10,7 +10,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -142,14 +141,10 @@ class IncidentTable {
                 .addValue("count", incident.count())
                 .addValue("maxCount", incident.maxCount())
                 .addValue("startedAt", SqlValues.timestamp(incident.startedAt()))
-                .addValue("closedAt", timestampOrNull(incident.closedAt()))
-                .addValue("escalatedAt", timestampOrNull(incident.escalatedAt()))
+                .addValue("closedAt", SqlValues.timestampOrNull(incident.closedAt()))
+                .addValue("escalatedAt", SqlValues.timestampOrNull(incident.escalatedAt()))
                 .addValue("notified", incident.notified().name())
                 .addValue("unsentEvent", incident.unsentEvent());
-    }
-
-    private static @Nullable OffsetDateTime timestampOrNull(@Nullable Instant time) {
-        return time == null ? null : SqlValues.timestamp(time);
     }
 
     void markSent(UUID id, String event) {

@@ -3,13 +3,11 @@ package dev.eventreceipts.support.database;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,6 +24,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.data.jpa.domain.Specification;
 import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowMapperResultSetExtractor;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.jdbc.support.SqlArrayValue;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -293,19 +292,13 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
         String insert =
                 insertSql(rows, ", (select from event_receipts_turn) as one_row") + " returning " + rows.keyColumn();
         List<@Nullable Object> parameters = new ArrayList<>(rows.insertParameters());
-        parameters.addFirst(heldAt == null ? null : SqlValues.timestamp(heldAt));
+        parameters.addFirst(SqlValues.timestampOrNull(heldAt));
         String sql = "select " + PostgresHorizon.holdSql("?") + "; " + insert;
         return jdbc.execute(sql, (PreparedStatement statement) -> {
             new ArgumentPreparedStatementSetter(parameters.toArray()).setValues(statement);
             statement.execute();
             statement.getMoreResults();
-            Set<UUID> keys = new HashSet<>();
-            try (ResultSet inserted = statement.getResultSet()) {
-                while (inserted.next()) {
-                    keys.add(inserted.getObject(1, UUID.class));
-                }
-            }
-            return keys;
+            return Set.copyOf(new RowMapperResultSetExtractor<>(SqlValues.ID).extractData(statement.getResultSet()));
         });
     }
 

@@ -1,6 +1,7 @@
 package dev.eventreceipts.support.database;
 
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -55,6 +56,11 @@ public final class Rows<T> {
     public <V> Rows<T> column(String name, Class<V> type, Function<T, @Nullable V> value) {
         columns.add(new Column<>(name, type, value));
         return this;
+    }
+
+    /** Adds a column that has its own time in each row. */
+    public Rows<T> timeColumn(String name, Function<T, @Nullable Instant> time) {
+        return column(name, OffsetDateTime.class, item -> SqlValues.timestampOrNull(time.apply(item)));
     }
 
     /** Adds a column that has the same time in all rows. It is sent once: an array of times would be sent as text. */

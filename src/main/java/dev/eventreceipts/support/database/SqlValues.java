@@ -37,6 +37,10 @@ public final class SqlValues {
         return time.atOffset(ZoneOffset.UTC);
     }
 
+    public static @Nullable OffsetDateTime timestampOrNull(@Nullable Instant time) {
+        return time == null ? null : timestamp(time);
+    }
+
     /** Reads a {@code timestamp with time zone} that is not null. */
     public static Instant readInstant(ResultSet row, String column) throws SQLException {
         return row.getObject(column, OffsetDateTime.class).toInstant();
