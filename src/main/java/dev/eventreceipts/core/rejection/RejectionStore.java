@@ -179,10 +179,16 @@ public class RejectionStore {
     }
 
     static List<UUID> findIdsOfEvents(Database database, Collection<UUID> events) {
-        List<KeyRange> ranges = events.stream()
-                .map(id -> new KeyRange(Ids.lowest(id), Ids.highest(id)))
+        return database.dialect().findKeys(database.shared().jdbc(), TABLE, "id", toKeyRanges(events));
+    }
+
+    /** The ranges that contain the ids of these events' rejections, receipts, messages and tombstones. */
+    public static List<KeyRange> toKeyRanges(Collection<UUID> events) {
+        return events.stream()
+                .map(Ids::lowest)
+                .distinct()
+                .map(lowest -> new KeyRange(lowest, Ids.highest(lowest)))
                 .toList();
-        return database.dialect().findKeys(database.shared().jdbc(), TABLE, "id", ranges);
     }
 
     /**
@@ -332,7 +338,7 @@ public class RejectionStore {
 
     private Rows<NewRejection> toRows(List<NewRejection> rejections, Instant now) {
         return PlaceTable.withPlaces(new Rows<>(TABLE, rejections, "id", NewRejection::id))
-                .timeColumn("first_seen_at", each -> each.firstSeenAt())
+                .timeColumn("first_seen_at", NewRejection::firstSeenAt)
                 // Inserted with its final value, so that a following COUNT_DELIVERY changes no index.
                 .timeColumn("last_seen_at", each -> each.lastSeenAt(now))
                 // Why it was rejected

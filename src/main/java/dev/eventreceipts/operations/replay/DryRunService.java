@@ -33,7 +33,6 @@ import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Service;
@@ -295,7 +294,6 @@ public class DryRunService {
                 keys.add(Ids.lowest(event.source(), event.id()));
             }
         });
-        return ledgerQueries.findRecordings(keys).stream()
-                .collect(Collectors.groupingBy(recording -> Ids.lowest(recording.receipt())));
+        return ledgerQueries.findRecordings(keys);
     }
 }

@@ -15,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import org.springframework.stereotype.Component;
 
 /** Lets a consumer's open rejections hold the keys that its active contract reads. */
@@ -62,14 +61,13 @@ class HoldRenewer {
     }
 
     private Map<Rejection, UUID> readKeys(List<UUID> ids, ConsumerContract contract) {
-        Map<UUID, List<Recording>> recordings = ledgerQueries.findRecordings(ids).stream()
-                .filter(recording -> recording.consumer().equals(contract.id()))
-                .collect(Collectors.groupingBy(recording -> Ids.lowest(recording.receipt())));
+        Map<UUID, List<Recording>> recordings = ledgerQueries.findRecordings(ids);
         Map<Rejection, UUID> keys = new HashMap<>();
         for (Rejection rejection : rejections.findBy(
                 Conditions.<Rejection>idIn(ids), query -> query.project("input").all())) {
             // If the event was recorded before this input was rejected, its message has the place.
             if (recordings.getOrDefault(Ids.lowest(rejection.id()), List.of()).stream()
+                    .filter(recording -> recording.consumer().equals(contract.id()))
                     .anyMatch(recording -> !recording.follows(contract.id(), rejection.firstSeenAt()))) {
                 continue;
             }

@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
@@ -115,8 +114,8 @@ public class RejectionResolver {
      * it was rejected again.
      */
     private void endHoldsOfRecorded(List<Place> holding) {
-        Map<UUID, List<Recording>> byEvent =
-                findRecordings(holding.stream().map(Place::rejection).toList());
+        Map<UUID, List<Recording>> byEvent = ledgerQueries.findRecordings(
+                holding.stream().map(Place::rejection).toList());
         List<UUID> recorded = holding.stream()
                 .filter(place -> byEvent.getOrDefault(Ids.lowest(place.rejection()), List.of()).stream()
                         .anyMatch(recording -> recording.consumer().equals(place.consumer())
@@ -129,13 +128,6 @@ public class RejectionResolver {
                 places.giveUp(places.lockHolding(recorded));
             });
         }
-    }
-
-    private Map<UUID, List<Recording>> findRecordings(List<UUID> rejectionIds) {
-        return rejectionIds.isEmpty()
-                ? Map.of()
-                : ledgerQueries.findRecordings(rejectionIds).stream()
-                        .collect(Collectors.groupingBy(recording -> Ids.lowest(recording.receipt())));
     }
 
     private List<UUID> nextOpen() {
@@ -175,7 +167,7 @@ public class RejectionResolver {
      * and reading them all would push the index that deliveries need out of the database's cache.
      */
     private List<UUID> findWithLaterReceipt(List<UUID> rejectionIds) {
-        Map<UUID, List<Recording>> byEvent = findRecordings(rejectionIds);
+        Map<UUID, List<Recording>> byEvent = ledgerQueries.findRecordings(rejectionIds);
         List<UUID> withReceipt = rejectionIds.stream()
                 .filter(id -> byEvent.containsKey(Ids.lowest(id)))
                 .toList();
