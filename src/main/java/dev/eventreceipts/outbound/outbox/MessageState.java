@@ -2,7 +2,7 @@ package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.MessageTable;
-import jakarta.persistence.AttributeConverter;
+import jakarta.persistence.EnumeratedValue;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -38,6 +38,9 @@ public enum MessageState {
     /** The SQL condition for a message in one of the {@link #FINISHED} states. */
     static final String IS_FINISHED_SQL = "(state in ('" + String.join("', '", namesOf(FINISHED)) + "'))";
 
+    @EnumeratedValue
+    private final String text = name().toLowerCase(Locale.ROOT);
+
     static MessageState parse(String column) {
         return valueOf(column.toUpperCase(Locale.ROOT));
     }
@@ -71,19 +74,6 @@ public enum MessageState {
 
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
-    }
-
-    static class ColumnConverter implements AttributeConverter<MessageState, String> {
-
-        @Override
-        public String convertToDatabaseColumn(MessageState state) {
-            return state.toString();
-        }
-
-        @Override
-        public MessageState convertToEntityAttribute(String column) {
-            return parse(column);
-        }
+        return text;
     }
 }
