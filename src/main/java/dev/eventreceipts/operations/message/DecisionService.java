@@ -329,11 +329,6 @@ public class DecisionService implements JobKind<DecisionService.Selection> {
     }
 
     @Override
-    public Class<Selection> selectionType() {
-        return Selection.class;
-    }
-
-    @Override
     public Step findNextStep(Job job, Selection selection, Paging paging) {
         Page<OutboxMessage> page = findPage(selection.filter, selection.command, paging);
         return Step.fromPage(page, OutboxMessage::id, found -> {

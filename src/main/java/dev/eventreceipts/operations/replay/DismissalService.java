@@ -149,11 +149,6 @@ public class DismissalService implements JobKind<RejectionFilter> {
     }
 
     @Override
-    public Class<RejectionFilter> selectionType() {
-        return RejectionFilter.class;
-    }
-
-    @Override
     public Step findNextStep(Job job, RejectionFilter filter, Paging paging) {
         Page<Rejection> page = rejections
                 .search()

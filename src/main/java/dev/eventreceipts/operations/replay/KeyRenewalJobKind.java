@@ -84,11 +84,6 @@ class KeyRenewalJobKind implements JobKind<KeyRenewalJobKind.Renewal> {
     }
 
     @Override
-    public Class<Renewal> selectionType() {
-        return Renewal.class;
-    }
-
-    @Override
     public boolean isUrgent() {
         return true;
     }

@@ -72,11 +72,6 @@ class ReplayJobKind implements JobKind<Selection> {
         return "replay";
     }
 
-    @Override
-    public Class<Selection> selectionType() {
-        return Selection.class;
-    }
-
     /** The job's rate protects deliveries. Where writers take turns, they also need the pauses between its steps. */
     @Override
     public boolean isUrgent() {

@@ -149,14 +149,10 @@ public class ErasureService implements JobKind<Criterion> {
         return "erasure";
     }
 
+    /** The job's parameters are personal data, so they are removed in the transaction that ends it. */
     @Override
-    public Class<Criterion> selectionType() {
-        return Criterion.class;
-    }
-
-    @Override
-    public boolean hasSecretSelection() {
-        return true;
+    public void afterEnd(Job job) {
+        job.forgetSelection();
     }
 
     /**

@@ -230,7 +230,7 @@ public class Job {
         this.failure = failure;
     }
 
-    /** Clears the job's stored parameters, which may be personal data; see {@link JobKind#hasSecretSelection}. */
+    /** Clears the job's stored parameters, which may be personal data. */
     public void forgetSelection() {
         selection = "{}";
     }

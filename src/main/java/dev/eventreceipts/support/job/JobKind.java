@@ -1,6 +1,8 @@
 package dev.eventreceipts.support.job;
 
 import dev.eventreceipts.support.query.Paging;
+import java.util.Objects;
+import org.springframework.core.GenericTypeResolver;
 
 /**
  * Implements one type of background job, such as a replay or an erasure. {@code JobRunner} finds all beans of this
@@ -14,13 +16,9 @@ public interface JobKind<S> {
     /** The name of this type of job. It is stored with each job, so it must never change. */
     String name();
 
-    Class<S> selectionType();
-
-    /**
-     * Whether the job's parameters contain personal data. If so, they are removed in the transaction that ends the job.
-     */
-    default boolean hasSecretSelection() {
-        return false;
+    @SuppressWarnings("unchecked")
+    default Class<S> selectionType() {
+        return (Class<S>) Objects.requireNonNull(GenericTypeResolver.resolveTypeArgument(getClass(), JobKind.class));
     }
 
     /** Whether events wait for this job, so that its steps should follow each other without a pause. */

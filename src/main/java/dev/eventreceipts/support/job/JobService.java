@@ -102,7 +102,7 @@ public class JobService {
     }
 
     public Optional<Job> find(JobKind<?> kind, UUID id) {
-        return repository.findByIdAndKind(id, kind.name());
+        return repository.findById(id).filter(job -> job.kind().equals(kind.name()));
     }
 
     /** Waits for the job's current step, and locks the job so that the caller's transaction can change it. */

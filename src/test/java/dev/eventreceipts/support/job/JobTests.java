@@ -90,11 +90,6 @@ class JobTests {
         }
 
         @Override
-        public Class<String> selectionType() {
-            return String.class;
-        }
-
-        @Override
         public Step findNextStep(Job job, String selection, Paging paging) {
             return stepOfOneItem();
         }
