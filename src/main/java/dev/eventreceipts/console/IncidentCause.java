@@ -4,6 +4,7 @@ import dev.eventreceipts.core.rejection.RejectionCause;
 import dev.eventreceipts.operations.incident.RejectionGroupService;
 import dev.eventreceipts.operations.incident.RejectionGroupService.Group;
 import dev.eventreceipts.operations.search.RejectionFilter;
+import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.util.UriComponentsBuilder;
@@ -49,7 +50,7 @@ record IncidentCause(String reason, String consumer, String type, String schemaV
     }
 
     RejectionFilter filter() {
-        return RejectionFilter.ALL.withCause(reason, consumer, producer, type, schemaVersion);
+        return RejectionFilter.ofCause(reason, consumer, producer, type, schemaVersion, null);
     }
 
     /**
@@ -57,8 +58,12 @@ record IncidentCause(String reason, String consumer, String type, String schemaV
      * they share the incident, as they do when a field is missing.
      */
     RejectionFilter wholeIncident() {
+        return wholeIncidentBefore(null);
+    }
+
+    RejectionFilter wholeIncidentBefore(@Nullable Instant end) {
         String onlyType = toRejectionCause().sharesIncidentWithOtherTypes() ? null : type;
-        return RejectionFilter.ALL.withCause(reason, consumer, producer, onlyType, schemaVersion);
+        return RejectionFilter.ofCause(reason, consumer, producer, onlyType, schemaVersion, end);
     }
 
     /**

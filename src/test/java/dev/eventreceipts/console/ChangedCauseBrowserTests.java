@@ -8,9 +8,9 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.fixtures.Browsers;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RejectionFilters;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.operations.replay.DismissalService;
-import dev.eventreceipts.operations.search.RejectionFilter;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +55,7 @@ class ChangedCauseBrowserTests {
     /** The overview lists only the first incidents, so no test leaves its own behind. */
     @AfterEach
     void dismissRejections() {
-        running.bean(DismissalService.class).dismissAll(RejectionFilter.ALL, "ada", "The test has ended.");
+        running.bean(DismissalService.class).dismissAll(RejectionFilters.ALL, "ada", "The test has ended.");
     }
 
     @AfterAll

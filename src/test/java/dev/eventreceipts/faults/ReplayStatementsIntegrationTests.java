@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.RejectionFilters;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.operations.replay.DismissalService;
 import dev.eventreceipts.operations.search.RejectionFilter;
@@ -131,7 +132,7 @@ class ReplayStatementsIntegrationTests {
     @Test
     void dismissalWorksOnPages() {
         String consumer = holdEvents("order: { key: order, mode: strict }");
-        RejectionFilter filter = RejectionFilter.ALL.withCause(null, consumer, null, null, null);
+        RejectionFilter filter = RejectionFilters.of(Map.of("consumer", consumer));
 
         assertWorksOnPages(() -> running.bean(DismissalService.class).dismissAll(filter, "ada", "test"));
 

@@ -49,64 +49,20 @@ public record RejectionFilter(
         @Nullable Instant to,
         @Nullable Instant seenFrom) {
 
-    public static final RejectionFilter ALL =
-            new RejectionFilter(null, null, null, null, null, null, null, null, null, null, null, null, null);
-
-    public RejectionFilter withId(String id) {
-        return new RejectionFilter(
-                state,
-                resolution,
-                reason,
-                consumer,
-                producer,
-                source,
-                id,
-                type,
-                subject,
-                schemaVersion,
-                from,
-                to,
-                seenFrom);
-    }
-
-    public RejectionFilter withTo(Instant to) {
-        return new RejectionFilter(
-                state,
-                resolution,
-                reason,
-                consumer,
-                producer,
-                source,
-                id,
-                type,
-                subject,
-                schemaVersion,
-                from,
-                to,
-                seenFrom);
-    }
-
     /**
-     * Narrows this filter to the rejections of one incident. An empty string matches the rejections that lack the
-     * attribute. The type is never a prefix.
+     * The rejections of one incident. An empty string matches the rejections that lack the attribute. The type is never
+     * a prefix.
      */
-    public RejectionFilter withCause(
-            String reason, String consumer, String producer, @Nullable String type, String schemaVersion) {
+    public static RejectionFilter ofCause(
+            String reason,
+            String consumer,
+            String producer,
+            @Nullable String type,
+            String schemaVersion,
+            @Nullable Instant to) {
         String onlyType = TextFilter.escape(type);
         return new RejectionFilter(
-                state,
-                resolution,
-                reason,
-                consumer,
-                producer,
-                source,
-                id,
-                onlyType,
-                subject,
-                schemaVersion,
-                from,
-                to,
-                seenFrom);
+                null, null, reason, consumer, producer, null, null, onlyType, null, schemaVersion, null, to, null);
     }
 
     /** The only type that this filter matches; null if it has no type, or a prefix. */

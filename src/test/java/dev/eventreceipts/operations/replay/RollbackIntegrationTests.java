@@ -120,7 +120,7 @@ class RollbackIntegrationTests {
                     .allMatch(response -> response.find("/rejection").isPresent());
             assertThat(incidents()).contains("No consumer subscribes to build.done");
 
-            var incident = RejectionFilter.ALL.withCause("type-not-in-contract", "", "ci", "build.done", "1");
+            var incident = RejectionFilter.ofCause("type-not-in-contract", "", "ci", "build.done", "1", null);
             running.bean(DismissalService.class).dismissAll(incident, "ada", "removed on purpose");
             running.close();
             start();
@@ -156,7 +156,7 @@ class RollbackIntegrationTests {
         }
 
         private void dismissIncident(String type, String version) {
-            var incident = RejectionFilter.ALL.withCause("type-not-in-contract", "", "ci", type, version);
+            var incident = RejectionFilter.ofCause("type-not-in-contract", "", "ci", type, version, null);
             assertThat(running.bean(DismissalService.class)
                             .dismissAll(incident, "ada", "on purpose")
                             .done())

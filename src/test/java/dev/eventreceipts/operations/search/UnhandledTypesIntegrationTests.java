@@ -226,7 +226,21 @@ class UnhandledTypesIntegrationTests {
             send("dismissed", "ended");
             String undecided = send("undecided", "ended").at("/rejection");
 
-            running.bean(DismissalService.class).dismissAll(ofType("ended").withId("dismissed"), "ada", "on purpose");
+            var oneOfIncident = new RejectionFilter(
+                    null,
+                    null,
+                    "type-not-in-contract",
+                    "",
+                    "ci",
+                    null,
+                    "dismissed",
+                    "ended",
+                    null,
+                    "1",
+                    null,
+                    null,
+                    null);
+            running.bean(DismissalService.class).dismissAll(oneOfIncident, "ada", "on purpose");
             send("undecided", "ended");
             String later = send("ended").at("/rejection");
             runRetentionInDays(8);
@@ -275,7 +289,7 @@ class UnhandledTypesIntegrationTests {
         }
 
         private static RejectionFilter ofType(String type) {
-            return RejectionFilter.ALL.withCause("type-not-in-contract", "", "ci", type, "1");
+            return RejectionFilter.ofCause("type-not-in-contract", "", "ci", type, "1", null);
         }
 
         /** Sends two events each of so many types, to which no consumer subscribes. */

@@ -10,11 +10,11 @@ import dev.eventreceipts.fixtures.OnH2;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RejectionFilters;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.operations.replay.DismissalService;
 import dev.eventreceipts.operations.replay.RejectionResolver;
 import dev.eventreceipts.operations.replay.ReplayService;
-import dev.eventreceipts.operations.search.RejectionFilter;
 import dev.eventreceipts.outbound.outbox.Parcels.Step;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.job.Job;
@@ -478,7 +478,7 @@ class HeldKeyIntegrationTests {
                     .isEqualTo(409);
             replays.changeState(UUID.fromString(replay), Job.State.CANCELLED, "ada", null);
             pause("resume");
-            receiver.bean(DismissalService.class).dismissAll(RejectionFilter.ALL, "ada", "test");
+            receiver.bean(DismissalService.class).dismissAll(RejectionFilters.ALL, "ada", "test");
         }
 
         @Test

@@ -14,8 +14,8 @@ import dev.eventreceipts.fixtures.OnPostgres;
 import dev.eventreceipts.fixtures.ReceiverBean;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
+import dev.eventreceipts.fixtures.RejectionFilters;
 import dev.eventreceipts.operations.replay.DismissalService;
-import dev.eventreceipts.operations.search.RejectionFilter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -308,7 +308,7 @@ class OutboxConsoleIntegrationTests {
             }
             String firstSeenAt =
                     receiver.items("/rejections", replayed).at("/0/firstSeenAt").asString();
-            dismissals.dismissAll(RejectionFilter.ALL.withId(dismissed), "ada", "a test");
+            dismissals.dismissAll(RejectionFilters.of(Map.of("id", dismissed)), "ada", "a test");
             Files.writeString(Path.of(contracts, "late.yaml"), "{ id: late@1, types: [late] }");
             receiver.postJson("/replays", """
                     {"rejections":{"type":"late"},"operator":"bob","reason":"wanted"}""");
