@@ -2,6 +2,7 @@ package dev.eventreceipts.core.rejection;
 
 import dev.eventreceipts.support.query.Search;
 import dev.eventreceipts.support.query.SearchRepository;
+import dev.eventreceipts.support.web.ProblemException;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.UUID;
@@ -14,6 +15,11 @@ public interface RejectionRepository extends Repository<Rejection, UUID>, Search
     /** A rejection with its input. */
     @EntityGraph(attributePaths = "input")
     Optional<Rejection> findById(UUID id);
+
+    /** Like {@link #findById}, with status 404 if there is no such rejection. */
+    default Rejection require(UUID id) {
+        return findById(id).orElseThrow(() -> ProblemException.notFound("rejection"));
+    }
 
     /** These rejections with their inputs, oldest first. */
     default Search<Rejection> searchWithInputs(Collection<UUID> ids) {

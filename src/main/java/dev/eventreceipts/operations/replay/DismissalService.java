@@ -62,18 +62,10 @@ public class DismissalService implements JobKind<RejectionFilter> {
     }
 
     /**
-     * Dismisses one rejection, and returns it in its new state.
-     *
-     * @throws ProblemException with 404 if there is no such rejection, and with 409 if it is already closed
-     */
-    public Rejection dismiss(UUID id, String operator, String reason) {
-        return dismiss(id, List.of(), operator, reason);
-    }
-
-    /**
-     * Like {@link #dismiss(UUID, String, String)}, but dismisses further rejections in the same transaction.
+     * Dismisses a rejection and those related to it in one transaction, and returns it in its new state.
      *
      * @param related other rejections of the same input for the same consumer; closed ones are skipped
+     * @throws ProblemException with 404 if there is no such rejection, and with 409 if it is already closed
      */
     public Rejection dismiss(UUID id, List<UUID> related, String operator, String reason) {
         List<UUID> ids = Stream.concat(Stream.of(id), related.stream()).toList();
@@ -84,7 +76,7 @@ public class DismissalService implements JobKind<RejectionFilter> {
             dismissed.forEach(each -> audit.add(operator, "dismiss", Replayer.path(each), reason, "dismissed"));
             return !dismissed.isEmpty();
         });
-        Rejection rejection = rejections.findById(id).orElseThrow(() -> ProblemException.notFound("rejection"));
+        Rejection rejection = rejections.require(id);
         if (!wasOpen) {
             throw Replayer.rejectionIsClosed();
         }

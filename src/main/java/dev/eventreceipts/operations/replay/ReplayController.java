@@ -16,6 +16,7 @@ import io.swagger.v3.oas.annotations.headers.Header;
 import io.swagger.v3.oas.annotations.media.Schema;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import java.net.URI;
+import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ProblemDetail;
@@ -70,7 +71,9 @@ class ReplayController {
     @Operation(summary = "Closes a rejection without recording its event; requires a reason")
     @PostMapping("/rejections/{id}/dismiss")
     RejectionView dismissRejection(@PathVariable UUID id, @RequestBody ActionRequest request) {
-        return dismissals.dismiss(id, operator(request), requireReason(request)).view();
+        return dismissals
+                .dismiss(id, List.of(), operator(request), requireReason(request))
+                .view();
     }
 
     @Operation(summary = "Records a provider's webhook that is an identity conflict under a new id; requires a reason")

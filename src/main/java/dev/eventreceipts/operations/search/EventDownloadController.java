@@ -99,7 +99,7 @@ class EventDownloadController {
     @ReturnsFile
     @GetMapping("/rejections/{id}/cloudevent")
     ResponseEntity<Object> downloadRejectedAsJson(@PathVariable UUID id) {
-        Rejection rejection = loadRejection(id);
+        Rejection rejection = rejections.require(id);
         return toJsonFile(
                 id,
                 findEvent(rejection)
@@ -136,7 +136,7 @@ class EventDownloadController {
     @GetMapping("/rejections/{id}/curl")
     ResponseEntity<Object> downloadRejectedForCurl(
             @PathVariable UUID id, @RequestParam(required = false) @Nullable String part) {
-        Rejection rejection = loadRejection(id);
+        Rejection rejection = rejections.require(id);
         Delivery input = rejection.delivery();
         boolean isWebhook =
                 producers.isProvider(input.producer()) || !input.webhook().equals(WebhookContext.NONE);
@@ -151,10 +151,6 @@ class EventDownloadController {
                 recorded.dataRemoved(),
                 "Retention or an erasure has removed this event's data. Only its receipt remains.");
         return recorded;
-    }
-
-    private Rejection loadRejection(UUID id) {
-        return rejections.findById(id).orElseThrow(() -> ProblemException.notFound("rejection"));
     }
 
     private Optional<ValidEvent> findEvent(Rejection rejection) {

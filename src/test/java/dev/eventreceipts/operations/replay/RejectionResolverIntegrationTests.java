@@ -147,7 +147,7 @@ class RejectionResolverIntegrationTests {
 
             assertThat(run.isResolvable()).isFalse();
             assertThat(run.input().invalidEvents().size()).isEqualTo(2);
-            dismissals.dismiss(UUID.fromString(id), "ada", "not needed");
+            dismissals.dismiss(UUID.fromString(id), List.of(), "ada", "not needed");
         }
 
         /** The stored input is changed here, to stand for a stricter setting after a restart. */
