@@ -3,7 +3,6 @@ package dev.eventreceipts.support.database;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.DriverDataSource;
 import java.io.IOException;
-import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Properties;
@@ -14,8 +13,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.core.io.support.PropertiesLoaderUtils;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.jdbc.support.JdbcUtils;
 
 /**
  * Limits the logins of the application's pool, but not its queries. HikariCP opens all connections on one thread, so a
@@ -25,7 +22,7 @@ import org.springframework.jdbc.support.JdbcUtils;
  * <p>The limit is a socket timeout that ends with the login. The driver's {@code loginTimeout} would not do: it covers
  * all servers of a URL together, so each attempt would end at the frozen one, and leave a thread behind.
  */
-final class LoginTimeout extends DelegatingDataSource {
+final class LoginTimeout {
 
     private static final int SECONDS = 10;
     private static final String SOCKET_TIMEOUT = "socketTimeout";
@@ -33,9 +30,7 @@ final class LoginTimeout extends DelegatingDataSource {
 
     private static final Logger log = LoggerFactory.getLogger(LoginTimeout.class);
 
-    private LoginTimeout(DataSource target) {
-        super(target);
-    }
+    private LoginTimeout() {}
 
     /** Gives a running pool the timeout, if it is a HikariCP pool that calls PostgreSQL's driver and has none. */
     static void install(DataSource dataSource) {
@@ -56,7 +51,7 @@ final class LoginTimeout extends DelegatingDataSource {
                         pool.getPassword());
                 // HikariCP has no API to change a running pool, and some pools start in their constructor.
                 new DirectFieldAccessor(pool.getHikariPoolMXBean())
-                        .setPropertyValue("dataSource", new LoginTimeout(driver));
+                        .setPropertyValue("dataSource", NetworkTimeout.disabledFor(driver));
             }
         } catch (IOException | SQLException | RuntimeException e) {
             log.warn(
@@ -80,25 +75,5 @@ final class LoginTimeout extends DelegatingDataSource {
         properties.putAll(pool.getDataSourceProperties());
         return Stream.of(DriverManager.getDriver(pool.getJdbcUrl()).getPropertyInfo(pool.getJdbcUrl(), properties))
                 .anyMatch(each -> LIMITS_OF_LOGIN.contains(each.name) && each.value != null && !each.value.equals("0"));
-    }
-
-    @Override
-    public Connection getConnection() throws SQLException {
-        return withoutTimeout(super.getConnection());
-    }
-
-    @Override
-    public Connection getConnection(String username, String password) throws SQLException {
-        return withoutTimeout(super.getConnection(username, password));
-    }
-
-    private static Connection withoutTimeout(Connection connection) throws SQLException {
-        try {
-            connection.setNetworkTimeout(Runnable::run, 0);
-            return connection;
-        } catch (SQLException e) {
-            JdbcUtils.closeConnection(connection);
-            throw e;
-        }
     }
 }

@@ -6,8 +6,11 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
+import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -51,6 +54,31 @@ final class NetworkTimeout {
             }
         } catch (SQLException e) {
             log.debug("The connection is broken, so nobody will use it again", e);
+        }
+    }
+
+    /** Returns a source whose connections have no timeout. */
+    static DataSource disabledFor(DataSource source) {
+        return new DelegatingDataSource(source) {
+            @Override
+            public Connection getConnection() throws SQLException {
+                return withoutTimeout(super.getConnection());
+            }
+
+            @Override
+            public Connection getConnection(String username, String password) throws SQLException {
+                return withoutTimeout(super.getConnection(username, password));
+            }
+        };
+    }
+
+    private static Connection withoutTimeout(Connection connection) throws SQLException {
+        try {
+            connection.setNetworkTimeout(Runnable::run, 0);
+            return connection;
+        } catch (SQLException e) {
+            JdbcUtils.closeConnection(connection);
+            throw e;
         }
     }
 }

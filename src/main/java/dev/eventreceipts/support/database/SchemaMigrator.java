@@ -29,7 +29,6 @@ import org.springframework.core.retry.RetryException;
 import org.springframework.core.retry.RetryPolicy;
 import org.springframework.core.retry.RetryTemplate;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SimpleDriverDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
@@ -62,7 +61,7 @@ final class SchemaMigrator {
     static void run(DataSource dataSource, String engine, Environment host) {
         boolean isPostgres = engine.equals("postgresql");
         var flyway = Flyway.configure()
-                .dataSource(withoutNetworkTimeout(dataSource))
+                .dataSource(NetworkTimeout.disabledFor(dataSource)) // Building a large index takes minutes.
                 .locations(FOLDER + "migration", FOLDER + engine)
                 .table(HISTORY)
                 .validateOnMigrate(false) // MigrationHistory validates instead, before the pending migrations run.
@@ -78,7 +77,7 @@ final class SchemaMigrator {
                     .callbacks(new BeforeEachMigration());
         }
         if (host.containsProperty("spring.flyway.user")) {
-            flyway.dataSource(withoutNetworkTimeout(asMigrationUser(dataSource, host)))
+            flyway.dataSource(NetworkTimeout.disabledFor(asMigrationUser(dataSource, host)))
                     .defaultSchema(new JdbcTemplate(dataSource).queryForObject("select current_schema", String.class));
         }
         var whileTableIsInUse = RetryPolicy.builder()
@@ -260,18 +259,6 @@ final class SchemaMigrator {
                 .password(host.getProperty("spring.flyway.password"));
         Optional.ofNullable(host.getProperty("spring.flyway.url")).ifPresent(builder::url);
         return builder.build();
-    }
-
-    /** Disables the network timeout of each connection, because building an index on a large table takes minutes. */
-    private static DataSource withoutNetworkTimeout(DataSource dataSource) {
-        return new DelegatingDataSource(dataSource) {
-            @Override
-            public Connection getConnection() throws SQLException {
-                Connection connection = super.getConnection();
-                connection.setNetworkTimeout(Runnable::run, 0);
-                return connection;
-            }
-        };
     }
 
     /**
