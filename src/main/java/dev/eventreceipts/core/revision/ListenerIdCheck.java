@@ -5,7 +5,6 @@ import dev.eventreceipts.core.contract.ContractYaml;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.InvalidSetupException;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -57,12 +56,8 @@ class ListenerIdCheck implements SmartInitializingSingleton {
     }
 
     void check() {
-        Map<String, String> declared = new HashMap<>();
-        localContracts.declarations().forEach((id, declaration) -> {
-            if (declaration.isListener()) {
-                declared.put(id, declaration.origin());
-            }
-        });
+        Map<String, String> declared = localContracts.listeners().stream()
+                .collect(Collectors.toMap(each -> each.contract().id(), Declaration::origin));
         Map<String, History> histories = revisions.readAll();
         List<Revision> active = histories.values().stream()
                 .flatMap(history -> history.active().stream())

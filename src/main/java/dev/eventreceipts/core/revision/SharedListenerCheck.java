@@ -64,8 +64,7 @@ class SharedListenerCheck implements SmartInitializingSingleton {
     }
 
     private Optional<String> findSharedId(Instance other) {
-        return localContracts.declarations().values().stream()
-                .filter(Declaration::isListener)
+        return localContracts.listeners().stream()
                 .map(declaration -> declaration.contract().id())
                 .filter(other.metadata().declarations()::containsKey)
                 .findFirst();

@@ -145,11 +145,6 @@ final class Listener implements Handler {
         return methods.getFirst().limits();
     }
 
-    @Override
-    public boolean readsValuesItself() {
-        return true;
-    }
-
     /**
      * Prepares one call of each method that has events. Their order does not matter, because a batch has at most one
      * event for each key.

@@ -6,7 +6,6 @@ import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.support.host.Host;
 import io.cloudevents.CloudEvent;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.stereotype.Component;
 import org.springframework.util.ClassUtils;
@@ -34,16 +33,6 @@ class EventHandlerRegistry implements Handler.Source {
         public List<BeanMethod> methods() {
             Class<?> type = AopProxyUtils.ultimateTargetClass(handler);
             return List.of(new BeanMethod(type, ClassUtils.getMethod(type, "handle", Receipt.class, CloudEvent.class)));
-        }
-
-        @Override
-        public @Nullable Limits limits() {
-            return null;
-        }
-
-        @Override
-        public boolean readsValuesItself() {
-            return false;
         }
 
         @Override

@@ -73,14 +73,17 @@ public interface Handler {
      * The limits that a listener declares. Null for an {@code EventHandler}, whose limits are the settings of its
      * target.
      */
-    @Nullable
-    Limits limits();
+    default @Nullable Limits limits() {
+        return null;
+    }
 
     /**
      * Whether this handler reads its values from the original event itself, as a listener does for its record.
      * Otherwise, it gets the projection, and the event with the contract's adapters and defaults applied.
      */
-    boolean readsValuesItself();
+    default boolean readsValuesItself() {
+        return limits() != null;
+    }
 
     /**
      * Creates the arguments for one call. This happens before the transaction.

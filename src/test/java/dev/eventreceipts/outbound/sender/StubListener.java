@@ -15,11 +15,6 @@ record StubListener(
     }
 
     @Override
-    public boolean readsValuesItself() {
-        return true;
-    }
-
-    @Override
     public Limits limits() {
         var backoff = new Backoff(List.of(Duration.ofHours(1)));
         return new Limits(Duration.ofSeconds(20), 2, batchSize, Integer.MAX_VALUE, backoff, Set.of());
