@@ -92,29 +92,9 @@ public final class DeliveryResponseFactory {
         };
     }
 
-    /** Returns the problem type that gives a reason its status and its title. */
+    /** Returns the problem type that gives a reason its status and its title. Both have the same name. */
     private static ProblemType problemTypeOf(Reason reason) {
-        return switch (reason) {
-            case EVENT_TOO_LARGE -> ProblemType.EVENT_TOO_LARGE;
-            case UNSUPPORTED_CONTENT_TYPE -> ProblemType.UNSUPPORTED_CONTENT_TYPE;
-            case UNSUPPORTED_CONTENT_ENCODING -> ProblemType.UNSUPPORTED_CONTENT_ENCODING;
-            case MALFORMED_EVENT -> ProblemType.MALFORMED_EVENT;
-            case MISSING_ATTRIBUTE -> ProblemType.MISSING_ATTRIBUTE;
-            case UNSUPPORTED_CONTEXT_VERSION -> ProblemType.UNSUPPORTED_CONTEXT_VERSION;
-            case INVALID_ATTRIBUTE -> ProblemType.INVALID_ATTRIBUTE;
-            case INVALID_ATTRIBUTE_NAME -> ProblemType.INVALID_ATTRIBUTE_NAME;
-            case SOURCE_OUTSIDE_BOUNDARY -> ProblemType.SOURCE_OUTSIDE_BOUNDARY;
-            case SOURCE_NOT_ALLOWED -> ProblemType.SOURCE_NOT_ALLOWED;
-            case MISSING_SCHEMA_VERSION -> ProblemType.MISSING_SCHEMA_VERSION;
-            case TYPE_NOT_IN_CONTRACT -> ProblemType.TYPE_NOT_IN_CONTRACT;
-            case SCHEMA_VERSION_NOT_ACCEPTED -> ProblemType.SCHEMA_VERSION_NOT_ACCEPTED;
-            case DATASCHEMA_MISMATCH -> ProblemType.DATASCHEMA_MISMATCH;
-            case MISSING_DATA_FIELD -> ProblemType.MISSING_DATA_FIELD;
-            case INVALID_DATA_FIELD -> ProblemType.INVALID_DATA_FIELD;
-            case DATA_VIOLATES_SCHEMA -> ProblemType.DATA_VIOLATES_SCHEMA;
-            case MISSING_KEY -> ProblemType.MISSING_KEY;
-            case IDENTITY_CONFLICT -> ProblemType.IDENTITY_CONFLICT;
-        };
+        return ProblemType.valueOf(reason.name());
     }
 
     /**
