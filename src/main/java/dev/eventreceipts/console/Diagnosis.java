@@ -132,19 +132,8 @@ record Diagnosis(
             @Nullable Fix fix) {
 
         /** The analysis of an event whose data no contract has read. */
-        static Analysis withoutVerdict(Violation why, FixedBy fixedBy, @Nullable Fix fix) {
-            return new Analysis(
-                    why,
-                    fixedBy.isProducer(),
-                    /* isUntriedVersion= */ false,
-                    /* byCondition= */ false,
-                    null,
-                    List.of(),
-                    null,
-                    fix);
-        }
-
-        static Analysis ofConflict(Violation why, boolean byProducer, List<PayloadComparison.Conflict> conflicts) {
+        static Analysis withoutVerdict(
+                Violation why, boolean byProducer, List<PayloadComparison.Conflict> conflicts, @Nullable Fix fix) {
             return new Analysis(
                     why,
                     byProducer,
@@ -153,7 +142,7 @@ record Diagnosis(
                     null,
                     conflicts,
                     null,
-                    null);
+                    fix);
         }
 
         public boolean isConflict() {

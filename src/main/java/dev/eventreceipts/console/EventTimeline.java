@@ -111,7 +111,7 @@ class EventTimeline {
         }
         receipts.forEach(receipt -> steps.add(describeReceipt(receipt)));
         describeDuplicates(receipts, producer).ifPresent(steps::add);
-        sent.forEach(message -> steps.addAll(describeMessage(message, receipts, first)));
+        sent.forEach(message -> steps.addAll(describeMessage(message)));
         Map<String, Rejection> byPath =
                 history.rejections().stream().collect(Collectors.toMap(EventTimeline::pathOf, rejection -> rejection));
         Map<Step, Instant> sortTimes = new HashMap<>();
@@ -259,13 +259,9 @@ class EventTimeline {
                 .map(at -> new Step(at, "sent", producer, "sent it " + describeRepeats(count), note));
     }
 
-    private static List<Step> describeMessage(OutboxMessage message, List<StoredReceipt> receipts, Instant first) {
-        Instant recordedAt = receipts.stream()
-                .filter(receipt -> receipt.id().equals(message.id()))
-                .map(StoredReceipt::recordedAt)
-                .findFirst()
-                .orElse(first);
-        List<Step> steps = new ArrayList<>(AttemptTimeline.of(message, recordedAt));
+    private static List<Step> describeMessage(OutboxMessage message) {
+        List<Step> steps =
+                new ArrayList<>(AttemptTimeline.of(message, message.receipt().recordedAt()));
         if (message.dismissedByErasure()) {
             String text = "dismissed it for " + message.consumer();
             String note = "It is not sent again. If an attempt had begun, it may have been delivered";

@@ -252,22 +252,24 @@ class IncidentDiagnosis {
     private Analysis analyze(Group group, Forecast forecast, Rejection newest, Violation present, FixedBy fixedBy) {
         Optional<ValidEvent> event = sampler.readEvent(newest);
         if (event.isEmpty()) {
-            return Analysis.withoutVerdict(present, fixedBy, null);
+            return Analysis.withoutVerdict(present, fixedBy.isProducer(), List.of(), null);
         }
         String consumer = newest.consumer();
         if (consumer != null && present.reason().isConflict()) {
-            return Analysis.ofConflict(
+            return Analysis.withoutVerdict(
                     present,
                     !rejectionGroups.isProvider(group.producer()),
-                    comparison.compareWithRecorded(event.get(), group.producer(), List.of(consumer)));
+                    comparison.compareWithRecorded(event.get(), group.producer(), List.of(consumer)),
+                    null);
         }
         ConsumerContract contract = contractOf(IncidentCause.of(group));
         if (contract == null) {
-            return Analysis.withoutVerdict(present, fixedBy, new Fix(null, !host.isStandalone(), null));
+            return Analysis.withoutVerdict(
+                    present, fixedBy.isProducer(), List.of(), new Fix(null, !host.isStandalone(), null));
         }
         Violation incompatibility = contract.incompatibilityWith(event.get());
         if (incompatibility != null) { // Its message already says how to fix the problem.
-            return Analysis.withoutVerdict(incompatibility, fixedBy, null);
+            return Analysis.withoutVerdict(incompatibility, fixedBy.isProducer(), List.of(), null);
         }
         return analyzeVerdict(group, forecast, contract, present, event.get());
     }

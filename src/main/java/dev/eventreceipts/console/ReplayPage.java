@@ -14,7 +14,6 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Controller;
 import org.springframework.ui.Model;
-import org.springframework.util.StringUtils;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -79,9 +78,7 @@ class ReplayPage {
 
     private static Selection select(
             String consumer, @Nullable String type, @Nullable Instant from, @Nullable Instant to) {
-        return StringUtils.hasLength(type)
-                ? new Selection(null, new EventFilter(consumer, null, type, null, from, to))
-                : Selection.ofPeriod(consumer, from, to);
+        return new Selection(null, new EventFilter(consumer, null, type, null, from, to));
     }
 
     private @Nullable ConsumerContract contractOf(Selection selection) {

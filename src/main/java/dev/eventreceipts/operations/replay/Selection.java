@@ -37,13 +37,6 @@ public record Selection(
         return new Selection(filter, null);
     }
 
-    /**
-     * Selects the events of a period that a consumer has not processed. A null time leaves that end of the period open.
-     */
-    public static Selection ofPeriod(String consumer, @Nullable Instant from, @Nullable Instant to) {
-        return new Selection(null, EventFilter.ofPeriod(consumer, from, to));
-    }
-
     /** Whether the replay may give events to this consumer, because it is not limited to another one. */
     boolean mayReach(String consumer) {
         String only = events != null
@@ -76,10 +69,6 @@ public record Selection(
             @Nullable String schemaVersion,
             @Nullable Instant from,
             @Nullable Instant to) {
-
-        static EventFilter ofPeriod(String consumer, @Nullable Instant from, @Nullable Instant to) {
-            return new EventFilter(consumer, null, null, null, from, to);
-        }
 
         /** The same events, but none that arrived at this time or later. */
         EventFilter before(Instant limit) {

@@ -323,10 +323,10 @@ class RollbackIntegrationTests {
                     .queryForList("select 1 from event_receipts_gap_count where consumer = 'counted'")
                     .isEmpty());
 
-            replay(Selection.ofPeriod("counted", Instant.now(), null));
+            replay(new Selection(null, new Selection.EventFilter("counted", null, null, null, Instant.now(), null)));
             assertThat(findIncidents("counted")).hasSize(1);
 
-            replay(Selection.ofPeriod("counted", null, null));
+            replay(new Selection(null, new Selection.EventFilter("counted", null, null, null, null, null)));
             assertThat(findIncidents("counted")).isEmpty();
         }
 
