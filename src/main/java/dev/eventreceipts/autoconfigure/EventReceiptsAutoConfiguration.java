@@ -50,7 +50,7 @@ public final class EventReceiptsAutoConfiguration {
      * Creates the receiver. It starts after the application's database migrations. The unused parameters make it depend
      * on the handlers and transaction managers, so that it stops before they do.
      */
-    @Bean
+    @Bean(ReceiverContext.BEAN_NAME)
     @Lazy(false)
     @DependsOnDatabaseInitialization
     ReceiverContext eventReceiptsContext(
@@ -67,7 +67,7 @@ public final class EventReceiptsAutoConfiguration {
     @Bean
     @Lazy(false)
     EventReceipts eventReceipts(ObjectProvider<ReceiverContext> receiver, ConfigurableListableBeanFactory beans) {
-        return new LazyEventReceipts(receiver, () -> beans.containsSingleton("eventReceiptsContext"));
+        return new LazyEventReceipts(receiver, () -> beans.containsSingleton(ReceiverContext.BEAN_NAME));
     }
 
     @Bean

@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactoryUtils;
-import org.springframework.beans.factory.BeanNameAware;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
@@ -50,14 +49,15 @@ import org.springframework.web.context.WebApplicationContext;
  * therefore changes nothing. Requests are answered and recorded until it is closed, so also during the web server's
  * graceful shutdown.
  */
-public final class ReceiverContext implements SmartLifecycle, SmartInitializingSingleton, BeanNameAware, AutoCloseable {
+public final class ReceiverContext implements SmartLifecycle, SmartInitializingSingleton, AutoCloseable {
+
+    static final String BEAN_NAME = "eventReceiptsContext";
 
     private final AnnotationConfigServletWebApplicationContext context =
             new AnnotationConfigServletWebApplicationContext();
     private final RequestRouter router;
     private final ApplicationContext application;
     private final ConfigurableListableBeanFactory hostBeans;
-    private String beanName = "";
 
     private volatile boolean isRunning;
 
@@ -197,18 +197,13 @@ public final class ReceiverContext implements SmartLifecycle, SmartInitializingS
     }
 
     @Override
-    public void setBeanName(String name) {
-        beanName = name;
-    }
-
-    @Override
     public void start() {
         context.getBeanProvider(HostCheck.class).forEach(HostCheck::checkHost);
         // Makes the receiver stop before all other lifecycle beans, because handlers may need any of them. Within the
         // last phase, only a dependency gives Spring that order.
         for (String other : hostBeans.getBeanNamesForType(Lifecycle.class, false, false)) {
-            if (!other.equals(beanName)) {
-                hostBeans.registerDependentBean(BeanFactoryUtils.transformedBeanName(other), beanName);
+            if (!other.equals(BEAN_NAME)) {
+                hostBeans.registerDependentBean(BeanFactoryUtils.transformedBeanName(other), BEAN_NAME);
             }
         }
         context.getBean(InProcessDeliveryService.class).allowWaits();
