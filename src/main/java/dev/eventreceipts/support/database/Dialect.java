@@ -29,7 +29,9 @@ public sealed interface Dialect permits H2Dialect, PostgresDialect {
     boolean allowsInterrupts();
 
     /** How many threads may write batches of incoming deliveries to the database at the same time. */
-    int maxWriters();
+    default int maxWriters() {
+        return writersTakeTurns() ? 1 : 4;
+    }
 
     /** Whether a {@link Pipeline} can send several statements in one round trip. Otherwise it sends each at once. */
     boolean sendsStatementsTogether();

@@ -72,11 +72,6 @@ final class H2Dialect implements Dialect {
     }
 
     @Override
-    public int maxWriters() {
-        return 1;
-    }
-
-    @Override
     public boolean sendsStatementsTogether() {
         return false;
     }

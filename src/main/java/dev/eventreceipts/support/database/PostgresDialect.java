@@ -129,11 +129,6 @@ sealed class PostgresDialect implements Dialect permits CitusDialect {
     }
 
     @Override
-    public int maxWriters() {
-        return 4;
-    }
-
-    @Override
     public boolean sendsStatementsTogether() {
         return true;
     }
