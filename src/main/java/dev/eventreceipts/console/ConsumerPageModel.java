@@ -32,7 +32,7 @@ record ConsumerPageModel(
     /** When the page reloads its backlog, and its button to pause or resume. */
     public String refreshTrigger() {
         Backlog backlog = view.backlog();
-        if (isResending || (inBackground && !backlog.isEmpty())) {
+        if (isResending || backlog.renewal() != null || (inBackground && !backlog.isEmpty())) {
             return RefreshTrigger.SOON;
         }
         if (backlog.counts().onTheWay().value() == 0) {

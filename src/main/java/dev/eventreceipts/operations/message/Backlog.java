@@ -3,6 +3,7 @@ package dev.eventreceipts.operations.message;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.eventreceipts.core.revision.Removal;
 import dev.eventreceipts.outbound.outbox.Cause;
+import dev.eventreceipts.outbound.outbox.KeyRenewer.Renewal;
 import dev.eventreceipts.outbound.outbox.MessageView;
 import dev.eventreceipts.outbound.outbox.OutcomeCounts;
 import dev.eventreceipts.support.query.CappedCount;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *     unavailable. False if no message is on its way, for example because another instance has delivered the backlog
  * @param superseded how many messages were superseded in the last hour
  * @param missingTarget absent if the messages can be sent
+ * @param renewal absent unless the consumer waits for the ordering keys of a changed contract
  * @param skipsCopies whether the consumer's active contract has the order {@code once}
  * @param removal null while a running instance declares the consumer
  */
@@ -42,6 +44,7 @@ public record Backlog(
         CappedCount superseded,
         @Nullable MissingTarget missingTarget,
         boolean paused,
+        @Nullable Renewal renewal,
         @JsonIgnore boolean skipsCopies,
         @JsonIgnore @Nullable Removal removal) {
 

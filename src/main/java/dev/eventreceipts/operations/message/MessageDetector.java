@@ -6,6 +6,8 @@ import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.rejection.PlaceTable;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.outbox.Cause;
+import dev.eventreceipts.outbound.outbox.KeyRenewer;
+import dev.eventreceipts.outbound.outbox.KeyRenewer.Renewal;
 import dev.eventreceipts.outbound.outbox.MessageQueries;
 import dev.eventreceipts.outbound.outbox.MessageQueries.Failure;
 import dev.eventreceipts.outbound.outbox.MessageQueries.Overdue;
@@ -64,6 +66,7 @@ class MessageDetector implements IncidentDetector {
     private final PauseService pauses;
     private final Database database;
     private final PlaceTable places;
+    private final KeyRenewer keyRenewer;
 
     /**
      * What is known about the unfinished messages of one consumer.
@@ -91,7 +94,9 @@ class MessageDetector implements IncidentDetector {
             DatabaseClock clock,
             PauseService pauses,
             Database database,
-            PlaceTable places) {
+            PlaceTable places,
+            KeyRenewer keyRenewer) {
+        this.keyRenewer = keyRenewer;
         this.places = places;
         this.messageQueries = messageQueries;
         this.missingTargets = missingTargets;
@@ -308,6 +313,7 @@ class MessageDetector implements IncidentDetector {
 
     private Finding describeStall(Symptoms symptoms, Overdue oldest) {
         String consumer = symptoms.consumer();
+        Renewal renewal = keyRenewer.findRenewals().get(consumer);
         String advice = symptoms.postponed().isEmpty()
                 ? describeOldSnapshot()
                         .orElse("Check that the instances work, and that %s keeps up.".formatted(consumer))
@@ -318,7 +324,10 @@ class MessageDetector implements IncidentDetector {
                 consumer,
                 "Events for %s are overdue".formatted(consumer),
                 "An event of the consumer %s is still not delivered, although it was due at %s. %s"
-                        .formatted(consumer, Finding.format(oldest.since()), advice),
+                        .formatted(
+                                consumer,
+                                Finding.format(oldest.since()),
+                                renewal == null ? advice : renewal.describe()),
                 messageQueries.count(consumer, MessageState.ON_THE_WAY).value(),
                 symptoms.now());
     }

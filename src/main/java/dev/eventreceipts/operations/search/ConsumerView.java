@@ -7,6 +7,7 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.ContractPart;
 import dev.eventreceipts.core.contract.Field;
 import dev.eventreceipts.core.contract.Ordering;
+import dev.eventreceipts.outbound.outbox.KeyRenewer.Renewal;
 import dev.eventreceipts.outbound.outbox.PauseService.Pause;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.util.List;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param deliverTo the name of the target that gets each recorded event; absent if there is none
  * @param parts each document or method; absent if there is only one
  * @param pause absent unless the consumer is paused
+ * @param renewal absent unless the consumer waits for the ordering keys of a changed contract
  */
 @Schema(name = "ConsumerContract")
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -43,9 +45,10 @@ record ConsumerView(
         @Nullable Ordering order,
         @Nullable String deliverTo,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ContractPart> parts,
-        @Nullable Pause pause) {
+        @Nullable Pause pause,
+        @Nullable Renewal renewal) {
 
-    static ConsumerView of(ConsumerContract contract, @Nullable Pause pause) {
+    static ConsumerView of(ConsumerContract contract, @Nullable Pause pause, @Nullable Renewal renewal) {
         boolean isSingle = contract.parts().size() == 1;
         ContractPart first = contract.parts().getFirst();
         return new ConsumerView(
@@ -59,6 +62,7 @@ record ConsumerView(
                 contract.order(),
                 contract.deliverTo(),
                 isSingle ? List.of() : contract.parts(),
-                pause);
+                pause,
+                renewal);
     }
 }

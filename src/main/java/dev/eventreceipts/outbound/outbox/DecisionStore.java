@@ -79,12 +79,12 @@ public class DecisionStore {
         List<UUID> ids = decision == Decision.RESEND ? findWithData(locked) : locked;
         switch (decision) {
             case RETRY -> updates.retry(ids);
-            case RESEND -> {
-                updates.resend(ids);
-                keyRenewer.renewResent(ids);
-            }
+            case RESEND -> updates.resend(ids);
             case CONFIRM -> updates.confirmByDecision(ids);
             case DISMISS -> updates.finish(ids, decision.state());
+        }
+        if (decision.needsTarget()) {
+            keyRenewer.renewReturned(ids);
         }
         return ids;
     }

@@ -154,6 +154,11 @@ final class H2Dialect implements Dialect {
     }
 
     @Override
+    public String failSql(String message) {
+        return "signal('HY000', '%s')".formatted(message);
+    }
+
+    @Override
     public Set<UUID> insertAndReturnKeys(JdbcTemplate jdbc, Rows<?> rows, @Nullable Instant heldAt) {
         if (heldAt != null) {
             horizon.hold(jdbc, heldAt);

@@ -16,7 +16,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 public final class PostgresHorizon implements Horizon {
 
     /** Tells receivers apart that have their own schemas in one database. */
-    private static final String TABLE_ID = "'event_receipts_turn'::regclass::oid";
+    static final String TABLE_ID = "'event_receipts_turn'::regclass::oid";
 
     /**
      * The {@code case} makes the check follow the lock. Plain SQL cannot raise an error, so the condition then reads a

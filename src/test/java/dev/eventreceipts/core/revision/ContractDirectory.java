@@ -1,10 +1,12 @@
 package dev.eventreceipts.core.revision;
 
 import dev.eventreceipts.fixtures.Project;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /** A directory of contract files, whose changes a receiver in this JVM applies at once. */
 public final class ContractDirectory {
@@ -44,5 +46,11 @@ public final class ContractDirectory {
     /** Activates the files. */
     public static void reload(ContractRegistry contracts) {
         contracts.reload();
+    }
+
+    /** Makes an instance read the revisions again, after a test has changed their times. */
+    public static void reloadRevisions(RunningReceiver receiver) {
+        ReflectionTestUtils.setField(receiver.bean(RevisionCoordinator.class), "cachedVersion", "");
+        reload(receiver.bean(ContractRegistry.class));
     }
 }

@@ -1,8 +1,18 @@
 package dev.eventreceipts.outbound.outbox;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.eventreceipts.core.cloudevent.CloudEventReader;
+import dev.eventreceipts.core.cloudevent.Delivery;
+import dev.eventreceipts.core.cloudevent.Header;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.ledger.Candidate;
+import dev.eventreceipts.core.ledger.ReceiptRepository;
+import dev.eventreceipts.core.ledger.RecordingResult;
+import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.fixtures.AwaitDefaults;
 import dev.eventreceipts.fixtures.MessageRows;
 import dev.eventreceipts.fixtures.OnH2;
@@ -270,19 +280,55 @@ class KeyChangeIntegrationTests {
             awaitEffects("1 2");
         }
 
-        /** The update stands for a delivery that was validated before the change, and stored after the scan. */
-        @Test
-        void messageThatIsStoredLateGetsItsNewKey() {
-            decide("/consumers/tracking/pause");
+        /**
+         * The events stand for deliveries that were validated before the change, and reach the database after the
+         * renewal.
+         */
+        @ParameterizedTest
+        @ValueSource(strings = {BY_PARCEL, "key: parcel", ""})
+        void eventsThatAreStoredLateGetTheirNewKey(String before) {
+            parcels.orderBy(before, "1", receiver);
+            Contracts former = receiver.bean(ContractRegistry.class).fresh();
+            List<Step> steps = Parcels.stepsOf(parcel, 3, 2);
             parcels.orderBy(BY_TRUCK, "1", receiver);
             awaitRenewal();
-            Parcels.sendBatch(client, Parcels.stepsOf(parcel, 20, 0));
-            MessageRows.update(jdbc, "ordering_key = '%s'".formatted(UUID.randomUUID()), "true");
 
-            send(21);
-            decide("/consumers/tracking/resume");
+            for (Step step : steps) {
+                var delivery = new Delivery(
+                        null,
+                        List.of(new Header("Content-Type", "application/cloudevents+json")),
+                        step.toJson().getBytes(UTF_8));
+                ValidEvent event = receiver.bean(CloudEventReader.class)
+                        .read(delivery)
+                        .events()
+                        .getFirst()
+                        .event();
+                var late = new Candidate.Valid(event, delivery, former.verdicts(event, null), former, null);
+                RecordingResult result = receiver.bean(ReceiptRepository.class)
+                        .record(List.of(late), ReceiptRepository.TIMEOUT)
+                        .getFirst();
+                assertThat(result.receipts()).isNotEmpty().noneMatch(RecordingResult.Entry::duplicate);
+            }
+            send(4);
 
-            awaitEffects(upTo(21));
+            awaitOnly("1");
+            parcels.orderBy(BY_TRUCK, "1, 2", receiver);
+            replay(steps.get(1));
+            awaitEffects("1 2 3 4");
+        }
+
+        @Test
+        void pausedConsumerStillShowsItsBlockedKey() {
+            parcels.statuses.put(parcel + ".1", CompletableFuture.completedFuture(422));
+            send(1);
+            send(2);
+            awaitRows("event_receipts_outbox where state = 'failed'", 1);
+            decide("/consumers/tracking/pause");
+
+            parcels.orderBy(BY_TRUCK, "1", receiver);
+            awaitRenewal();
+
+            assertThat(client.get("/backlogs").at("/items/0/blockedKeys/0/key")).isEqualTo("t-" + parcel);
         }
 
         @Test
@@ -292,9 +338,6 @@ class KeyChangeIntegrationTests {
             decide("/consumers/tracking/pause");
             parcels.orderBy(BY_TRUCK, "1", receiver);
             awaitRenewal();
-            jdbc.update(
-                    "update event_receipts_revision set created_at = timestamp with time zone '2020-01-01 00:00:00+00'");
-            parcels.orderBy(BY_TRUCK, "1, 2", receiver); // The receiver now sees that the change was long ago.
             send(21);
 
             client.postJson(
