@@ -89,6 +89,13 @@ record IncidentPageModel(
         return incident != null && incident.isOpen() && (incident.isAboutGap() || incident.isAboutMissedEvents());
     }
 
+    /** Whether a person must say if the producer has switched to a later type, or sends both. */
+    public boolean asksAboutLaterType() {
+        return incident != null
+                && diagnosis != null
+                && diagnosis.cause().toRejectionCause().isAboutLaterType();
+    }
+
     public String countLabel() {
         if (incident == null) {
             return "Stored";
@@ -114,6 +121,7 @@ record IncidentPageModel(
     public long formerlyUnhandled() {
         return incident != null
                         && diagnosis != null
+                        && !asksAboutLaterType()
                         && diagnosis.group().reasonType().isUnknownType()
                 ? Math.max(0, count - incident.count())
                 : 0;

@@ -136,6 +136,8 @@ final class Cluster implements AutoCloseable {
     void resolveRejections() {
         instances.getFirst().runTasksOf(RejectionResolver.class);
         instances.getLast().runTasksOf("HeldKeyWatcher");
+        instances.forEach(instance -> instance.runTasksOf("LaterTypePolicy"));
+        instances.getLast().runTasksOf("LaterTypeService");
     }
 
     void delayNext(Commit commit) {

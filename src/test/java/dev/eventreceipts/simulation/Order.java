@@ -41,7 +41,7 @@ record Order(@Nullable EventOrder mode, boolean isByTruck, boolean spansSources,
                 consumer,
                 spansSources ? "" : scan.source(),
                 isByTruck ? scan.truck() : scan.parcel(),
-                skipsCopies() ? "once [\"scan\",\"%s\"]".formatted(field()) : measure);
+                skipsCopies() ? "once [\"%s\",\"%s\"]".formatted(scan.type(), field()) : measure);
     }
 
     private String field() {

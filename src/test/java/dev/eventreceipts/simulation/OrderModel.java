@@ -22,7 +22,7 @@ final class OrderModel {
 
     final String consumer;
 
-    /** This consumer filters, and its target must not get an event again after an unknown outcome. */
+    /** This consumer has all types and filters, and its target must not get an event again after an unknown outcome. */
     final boolean isInsurance;
 
     private final Consumer<String> violations;
@@ -213,7 +213,7 @@ final class OrderModel {
     /** Call it when nothing is left to deliver. */
     void checkNothingIsLost() {
         for (Fate fate : fates.values()) {
-            boolean isExcused = !isWanted(fate) || fate.isReleased || fate.isSkipped;
+            boolean isExcused = !isWanted(fate) || fate.isReleased || fate.isSkipped || mayBeMissed(fate);
             require(isExcused || !fate.effects.isEmpty(), "has never got %s", fate.scan);
         }
     }
@@ -223,7 +223,14 @@ final class OrderModel {
     }
 
     private boolean isWanted(Fate fate) {
-        return !isInsurance || fate.scan.isInsured();
+        return isInsurance ? fate.scan.isInsured() : !fate.scan.isCopy();
+    }
+
+    /** Only strict order waits for a later type. */
+    private boolean mayBeMissed(Fate fate) {
+        return !isInsurance
+                && fate.scan.isVersionInType()
+                && !revisionsSince(fate.firstRevision).allMatch(Order::isStrict);
     }
 
     private boolean hasKeyOf(Order order, Row row) {

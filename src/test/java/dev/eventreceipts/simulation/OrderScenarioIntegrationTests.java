@@ -147,7 +147,7 @@ class OrderScenarioIntegrationTests {
     }
 
     private static Scan scan(int number) {
-        return new Scan(number, "urn:north", "p1", "t1", number, number, false, 1);
+        return new Scan(number, "urn:north", "p1", "t1", number, number, false, 1, false);
     }
 
     private Row awaitRow(int number, String state) {

@@ -79,8 +79,12 @@ class OrderSimulationIntegrationTests {
             add(4, () -> anyScan().forEach(simulation::send));
             add(
                     6,
-                    () -> anyRow("rejected")
-                            .forEach(row -> simulation.send(scanOf(row).inVersion(1))));
+                    () -> anyRow("rejected").stream()
+                            .map(this::scanOf)
+                            .filter(scan -> !scan.isVersionInType())
+                            .forEach(scan -> simulation.send(scan.inVersion(1))));
+            add(3, this::sendInBothTypes);
+            add(3, simulation::answerSendsBoth);
             add(6, () -> decide("replay", "rejected"));
             add(6, () -> decide("dismiss", "rejected", "failed", "uncertain", "waiting", "pending"));
             add(10, () -> decide("retry", "failed", "uncertain", "pending", "dismissed", "superseded"));
@@ -113,7 +117,9 @@ class OrderSimulationIntegrationTests {
 
         private void changeOrderDuringACommit() {
             Commit commit = any(List.of(Commit.values()));
-            Scan scan = newScan().inVersion(commit == Commit.REJECTION ? simulation.newestVersion(model) + 1 : 1);
+            Scan scan = commit == Commit.REJECTION
+                    ? newScan(simulation.newestVersion(model) + 1, random.nextBoolean())
+                    : newScan(1, false);
             List<Row> finished = anyRow("dismissed", "confirmed");
             Runnable first = commit == Commit.DECISION
                     ? () -> {
@@ -132,7 +138,7 @@ class OrderSimulationIntegrationTests {
         }
 
         private void changeOrderDuringACall() {
-            Scan scan = newScan().inVersion(1);
+            Scan scan = newScan(1, false);
             simulation.plan(model, scan, List.of(Answer.STAY, any(List.of(Answer.REFUSE, Answer.FAIL))));
             simulation.send(scan);
             simulation.deploy(model, anyOrder(/* mayBeOnce= */ false));
@@ -164,7 +170,17 @@ class OrderSimulationIntegrationTests {
             anyRow(states).forEach(row -> simulation.decide(model, row, verb));
         }
 
+        /** From time to time, the producer begins with another type of copies, about which nobody has been asked. */
+        private void sendInBothTypes() {
+            simulation.send(newScan(1, false), newScan(Scan.FIRST_COPY + scans.size() / 50, true));
+        }
+
         private Scan newScan() {
+            boolean isUnknown = random.nextInt(8) == 0;
+            return newScan(isUnknown ? simulation.newestVersion(model) + 1 : 1, isUnknown && random.nextBoolean());
+        }
+
+        private Scan newScan(int version, boolean isVersionInType) {
             int number = scans.size() + 1;
             var scan = new Scan(
                     number,
@@ -174,7 +190,8 @@ class OrderSimulationIntegrationTests {
                     number + random.nextInt(12),
                     number + random.nextInt(12),
                     random.nextInt(3) > 0,
-                    random.nextInt(10) == 0 ? simulation.newestVersion(model) + 1 : 1);
+                    version,
+                    isVersionInType);
             scans.add(scan);
             for (OrderModel each : simulation.models) {
                 if (random.nextInt(6) == 0) {

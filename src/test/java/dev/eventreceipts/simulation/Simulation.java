@@ -230,7 +230,7 @@ final class Simulation implements AutoCloseable {
             newestVersions.merge(model, newestVersion, Math::max);
             cluster.contracts.write(model.consumer, """
                     id: %1$s
-                    types: [scan]
+                    types: %6$s
                     versions: %2$s
                     result-version: %3$s
                     when: [%4$s]
@@ -242,7 +242,10 @@ final class Simulation implements AutoCloseable {
                     IntStream.rangeClosed(1, newestVersion(model)).boxed().toList(),
                     revision,
                     model.isInsurance ? "'/insured=true'" : "",
-                    order.mode() == null ? "" : "order: " + order));
+                    order.mode() == null ? "" : "order: " + order,
+                    (model.isInsurance ? IntStream.concat(IntStream.range(1, 40), IntStream.range(Scan.FIRST_COPY, Scan.FIRST_COPY + 10)) : IntStream.rangeClosed(1, newestVersion(model)))
+                                    .mapToObj(Scan::typeOf)
+                                    .toList()));
             return revision;
         }
     }
@@ -277,6 +280,19 @@ final class Simulation implements AutoCloseable {
 
     void replayAll(OrderModel model) {
         operate("/replays", ", \"rejections\": {\"consumer\": \"%s\"}".formatted(model.consumer));
+    }
+
+    /** Answers each incident that asks about a type of copies. */
+    void answerSendsBoth() {
+        cluster.instances.getFirst().runTasksOf("IncidentWatcher");
+        client().get("/incidents")
+                .items()
+                .valueStream()
+                .filter(incident ->
+                        incident.at("/rejections/0/reason").asString().equals("type-not-in-contract")
+                                && incident.at("/rejections/0/type").asString().matches("scan.v\\d{4}"))
+                .forEach(incident -> operate(
+                        "/incidents/%s/sends-both".formatted(incident.path("id").asString()), ""));
     }
 
     void erase(Scan scan) {
@@ -372,7 +388,13 @@ final class Simulation implements AutoCloseable {
             for (OrderModel model : models) {
                 for (Row row : read(model).rows()) {
                     switch (row.state()) {
-                        case "rejected" -> decide(model, row, "replay");
+                        case "rejected" -> {
+                            if (model.fateOf(row.event()).scan.isCopy()) {
+                                answerSendsBoth();
+                            } else {
+                                decide(model, row, "replay");
+                            }
+                        }
                         case "failed", "uncertain" ->
                             decide(model, row, model.fateOf(row.event()).isErased ? "dismiss" : "retry");
                         default -> {}

@@ -7,6 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ConcurrentLruCache;
 
 /** Recognizes a version in an event type, so that {@code pay.v1} and {@code pay.v2} can be related. */
 public final class TypeVersion {
@@ -25,6 +26,12 @@ public final class TypeVersion {
 
     /** CDEvents ends its types with a semantic version, as in {@code dev.cdevents.build.started.0.2.0}. */
     private static final Pattern SEMANTIC = Pattern.compile("\\.(?<numbers>\\d+\\.\\d+\\.\\d+)(?<draft>-\\w+)?$");
+
+    /** A longer type counts as unrelated, because a rejection stores only so much of it, and senders choose it. */
+    private static final int MAX_LENGTH = 250;
+
+    /** Deliveries compare their types with those of each consumer in strict order. */
+    private static final ConcurrentLruCache<String, Parts> PARTS = new ConcurrentLruCache<>(1_024, Parts::of);
 
     private TypeVersion() {}
 
@@ -46,8 +53,11 @@ public final class TypeVersion {
 
     /** Whether two types differ only in their version, and the first has the lower one. */
     static boolean precedes(String older, String newer) {
-        Parts first = Parts.of(older);
-        Parts second = Parts.of(newer);
+        if (older.length() > MAX_LENGTH || newer.length() > MAX_LENGTH) {
+            return false;
+        }
+        Parts first = PARTS.get(older);
+        Parts second = PARTS.get(newer);
         return first.name().equals(second.name()) && Parts.ORDER.compare(first, second) < 0;
     }
 

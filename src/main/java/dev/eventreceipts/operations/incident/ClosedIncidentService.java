@@ -73,6 +73,6 @@ public class ClosedIncidentService {
         if (cause == null) {
             return "Events were rejected" + (incident.subject().isEmpty() ? "" : " (" + incident.subject() + ")");
         }
-        return RejectionGroupService.describeReason(rejectionGroups.withPlainNames(cause));
+        return RejectionGroupService.describeStoredReason(rejectionGroups.withPlainNames(cause));
     }
 }

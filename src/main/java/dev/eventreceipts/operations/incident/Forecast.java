@@ -27,6 +27,7 @@ public record Forecast(List<Prediction> predictions, boolean isSample) {
      * @param isFixed whether the replay would close the rejection, and each event would have a receipt
      * @param staysOpen whether the receiver, or the rejection's own consumer, would reject the input again
      * @param isFiltered whether every consumer would skip the input because of its {@code when} condition
+     * @param isOvertaken whether an event would run in strict order after a later event of its key
      * @param reason why the input would be rejected; null if every consumer would accept or filter it
      * @param absentFields the fields that the consumer reads, and that the event lacks
      */
@@ -37,6 +38,7 @@ public record Forecast(List<Prediction> predictions, boolean isSample) {
             boolean isFixed,
             boolean staysOpen,
             boolean isFiltered,
+            boolean isOvertaken,
             @Nullable String reason,
             List<Field> absentFields) {
 
@@ -59,6 +61,10 @@ public record Forecast(List<Prediction> predictions, boolean isSample) {
 
     public long filtered() {
         return predictions.stream().filter(Prediction::isFiltered).count();
+    }
+
+    public long overtaken() {
+        return predictions.stream().filter(Prediction::isOvertaken).count();
     }
 
     public long rejected() {

@@ -170,6 +170,7 @@ public class ForecastService {
                 run.isFixed(),
                 violation.isPresent(),
                 result.isFiltered(),
+                run.isOvertaken(),
                 result.isAccepted() ? null : violation.map(Violation::code).orElseGet(result::summary),
                 run.findAbsentFields());
     }

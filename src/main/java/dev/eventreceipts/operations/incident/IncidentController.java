@@ -4,6 +4,7 @@ import dev.eventreceipts.support.query.OffsetPaging;
 import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.security.CurrentOperator;
 import dev.eventreceipts.support.web.ProblemType;
+import io.swagger.v3.oas.annotations.Operation;
 import java.time.Instant;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,29 @@ class IncidentController {
                 incidents.dismiss(id, request.count(), CurrentOperator.actingAs(request.operator()), request.reason());
         ProblemType.INVALID_PARAMETER.throwIf(
                 !isDismissed, "The incident has closed, or its count has changed. Read it again.");
+        return incidents.get(id);
+    }
+
+    /**
+     * Who answers, and why.
+     *
+     * @param operator not needed if the operator is logged in
+     */
+    record IncidentAnswer(
+            @Nullable String operator, @Nullable String reason) {}
+
+    /**
+     * The consumer's rejections of the later type are dismissed, and it rejects that type no more. This cannot be
+     * undone.
+     */
+    @Operation(
+            summary =
+                    "Answers an incident about a later type such as x.v2: the producer sends each event in both types")
+    @PostMapping("/incidents/{id}/sends-both")
+    IncidentService.Item answerSendsBoth(
+            @PathVariable UUID id, @RequestBody(required = false) @Nullable IncidentAnswer request) {
+        IncidentAnswer answer = request == null ? new IncidentAnswer(null, null) : request;
+        incidents.answerSendsBoth(id, CurrentOperator.actingAs(answer.operator()), answer.reason());
         return incidents.get(id);
     }
 

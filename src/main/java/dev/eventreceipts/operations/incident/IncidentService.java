@@ -5,17 +5,22 @@ import dev.eventreceipts.core.rejection.RejectionCause;
 import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.operations.incident.RejectionGroupService.Group;
 import dev.eventreceipts.operations.incident.RejectionGroupService.Totals;
+import dev.eventreceipts.operations.replay.LaterTypeService;
 import dev.eventreceipts.operations.replay.MissedEventService;
 import dev.eventreceipts.support.audit.AuditLog;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.query.OffsetPaging;
 import dev.eventreceipts.support.query.Page;
+import dev.eventreceipts.support.query.TextFilter;
+import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.media.Schema;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +43,7 @@ public class IncidentService {
     private final AuditLog audit;
     private final Database database;
     private final MissedEventService missed;
+    private final LaterTypeService laterTypes;
 
     IncidentService(
             IncidentTable table,
@@ -46,7 +52,9 @@ public class IncidentService {
             ProducerActivity activity,
             AuditLog audit,
             Database database,
-            MissedEventService missed) {
+            MissedEventService missed,
+            LaterTypeService laterTypes) {
+        this.laterTypes = laterTypes;
         this.table = table;
         this.watcher = watcher;
         this.rejectionGroups = rejectionGroups;
@@ -60,9 +68,13 @@ public class IncidentService {
      * An incident with its open rejections.
      *
      * @param rejections up to ten groups, the largest first; empty if the incident is not about rejections
+     * @param rejectionList the link to the list of its open rejections; absent if it has none
      */
     @Schema(name = "IncidentDetails")
-    public record Item(@JsonUnwrapped Incident incident, List<Group> rejections) {}
+    public record Item(
+            @JsonUnwrapped Incident incident,
+            List<Group> rejections,
+            @Nullable String rejectionList) {}
 
     /**
      * One page of the open incidents, and the totals of all pages.
@@ -126,7 +138,29 @@ public class IncidentService {
     }
 
     private Item toItem(Incident incident) {
-        return new Item(incident, incident.isOpen() ? rejectionGroups.findOf(incident) : List.of());
+        List<RejectionCause> causes = findOpenCauses(incident);
+        return causes.isEmpty()
+                ? new Item(incident, List.of(), null)
+                : new Item(incident, rejectionGroups.findOf(incident), linkTo(causes.getFirst()));
+    }
+
+    private List<RejectionCause> findOpenCauses(Incident incident) {
+        return incident.isOpen() ? rejectionGroups.findCauses(incident) : List.of();
+    }
+
+    private static String linkTo(RejectionCause cause) {
+        Map<String, @Nullable String> filter = new LinkedHashMap<>();
+        filter.put("reason", cause.reason());
+        filter.put("consumer", cause.consumer());
+        filter.put("producer", cause.producer());
+        filter.put("schemaVersion", cause.schemaVersion());
+        filter.put("type", cause.sharesIncidentWithOtherTypes() ? null : TextFilter.escape(cause.type()));
+        return Links.to("/rejections?resolution=open&" + Links.toQuery(filter));
+    }
+
+    /** Answers the question of an incident about a later type: the producer sends each fact in both types. */
+    public void answerSendsBoth(UUID id, String operator, @Nullable String reason) {
+        laterTypes.answerSendsBoth(findOpenCauses(get(id).incident()), "/incidents/" + id, operator, reason);
     }
 
     /**

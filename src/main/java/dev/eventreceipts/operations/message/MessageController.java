@@ -5,6 +5,7 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.message.DecisionService.Command;
 import dev.eventreceipts.outbound.outbox.Decision;
 import dev.eventreceipts.outbound.outbox.MessageQueries;
+import dev.eventreceipts.outbound.outbox.MessageQueries.Explanation;
 import dev.eventreceipts.outbound.outbox.MessageRepository;
 import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.outbound.outbox.MessageView;
@@ -14,7 +15,6 @@ import dev.eventreceipts.support.job.Job;
 import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.security.CurrentOperator;
-import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.Operation;
@@ -24,8 +24,8 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
@@ -117,25 +117,22 @@ class MessageController {
     @GetMapping("/messages")
     @Operation(summary = "Messages to targets, the latest change first; by default, the unfinished ones")
     Page<MessageView> listMessages(MessageFilter filter, Paging paging) {
-        return messageSearch.find(filter, paging).map(OutboxMessage::view);
+        return explain(messageSearch.find(filter, paging));
     }
 
     @GetMapping("/messages/{id}")
     @Operation(summary = "A message, its attempts, and the error of the newest one")
     MessageView getMessage(@PathVariable UUID id) {
-        OutboxMessage message = find(id);
-        boolean mayWait = message.state() == MessageState.WAITING || message.state() == MessageState.PENDING;
-        return message.view(mayWait ? findAwaited(id).map(Links::to).orElse(null) : null);
+        return explain(new Page<>(List.of(find(id)), null)).items().getFirst();
     }
 
-    private Optional<String> findAwaited(UUID id) {
-        return messageQueries
-                .findHolder(id)
-                .map(rejection -> "/rejections/" + rejection)
-                .or(() -> messageQueries
-                        .findHead(id)
-                        .or(() -> messageQueries.findBlocker(id))
-                        .map(head -> "/messages/" + head));
+    private Page<MessageView> explain(Page<OutboxMessage> page) {
+        Map<UUID, Explanation> waiting = messageQueries.explain(page.items().stream()
+                .filter(message -> MessageState.ON_THE_WAY.contains(message.state()))
+                .map(OutboxMessage::id)
+                .toList());
+        return page.map(message -> message.view(
+                waiting.getOrDefault(message.id(), Explanation.NONE).waitsFor()));
     }
 
     private OutboxMessage find(UUID id) {

@@ -1,22 +1,20 @@
 package dev.eventreceipts.operations.message;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.outbound.outbox.Decision;
 import dev.eventreceipts.outbound.outbox.OutcomeCounts;
+import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import io.swagger.v3.oas.annotations.media.Schema;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.web.util.UriUtils;
 
 /**
  * Selects messages by the parameters of a request.
@@ -29,6 +27,7 @@ import org.springframework.web.util.UriUtils;
  * @param id the event's id
  * @param type the event's type, or a prefix such as {@code invoice.*}; write {@code \*} for a type that itself ends in
  *     an asterisk
+ * @param subject the event's subject
  * @param from the earliest {@code changedAt}; {@code to} is exclusive
  */
 public record MessageFilter(
@@ -44,16 +43,17 @@ public record MessageFilter(
         @Nullable String source,
         @Nullable String id,
         @Nullable String type,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String subject,
         @Nullable Instant from,
         @Nullable Instant to) {
 
     /** Selects a consumer's messages by their outcome and their last result. */
     public static MessageFilter ofConsumer(String consumer, @Nullable String outcome, @Nullable String result) {
-        return new MessageFilter(outcome, result, null, consumer, null, null, null, null, null);
+        return new MessageFilter(outcome, result, null, consumer, null, null, null, null, null, null);
     }
 
     public MessageFilter between(@Nullable Instant from, @Nullable Instant to) {
-        return new MessageFilter(outcome, result, resultVersion, consumer, source, id, type, from, to);
+        return new MessageFilter(outcome, result, resultVersion, consumer, source, id, type, subject, from, to);
     }
 
     /** This filter without the messages that have changed after a time. */
@@ -61,7 +61,7 @@ public record MessageFilter(
         Instant end = time.plus(1, ChronoUnit.MICROS);
         return to != null && to.isBefore(end)
                 ? this
-                : new MessageFilter(outcome, result, resultVersion, consumer, source, id, type, from, end);
+                : new MessageFilter(outcome, result, resultVersion, consumer, source, id, type, subject, from, end);
     }
 
     /** Whether the selection stops growing: it has a last time, one event, or the version of a former release. */
@@ -73,7 +73,10 @@ public record MessageFilter(
         return consumer != null && source != null && id != null;
     }
 
-    /** The filter as a query string, in which the consumer comes first. */
+    /**
+     * The filter as a query string, in which the consumer comes first. It leaves out the subject, because an erasure
+     * would not reach it in the audit log.
+     */
     String toQuery() {
         Map<String, @Nullable Object> values = new LinkedHashMap<>();
         values.put("consumer", consumer);
@@ -85,15 +88,7 @@ public record MessageFilter(
         values.put("type", type);
         values.put("id", id);
         values.put("source", source);
-        values.values().removeIf(Objects::isNull);
-        return values.entrySet().stream()
-                .map(entry -> entry.getKey() + "=" + encode(String.valueOf(entry.getValue())))
-                .collect(Collectors.joining("&"));
-    }
-
-    /** Leaves colons as they are, so that times stay readable. */
-    private static String encode(String value) {
-        return UriUtils.encode(value, StandardCharsets.UTF_8).replace("%3A", ":");
+        return Links.toQuery(values);
     }
 
     /**

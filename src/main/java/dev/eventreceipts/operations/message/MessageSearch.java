@@ -67,6 +67,7 @@ public class MessageSearch {
                 Conditions.equal("resultVersion", filter.resultVersion()),
                 TextFilter.parse(filter.type()).toCondition("receipt.event.type"),
                 Conditions.equal("receipt.event.source", filter.source()),
+                Conditions.equal("receipt.event.subject", filter.subject()),
                 Conditions.equal("receipt.event.eventId", filter.id()));
         Search<OutboxMessage> search = messages.search().where(conditions).between(filter.from(), filter.to());
         return findIdsOfEvent(filter)
@@ -137,13 +138,14 @@ public class MessageSearch {
     }
 
     /**
-     * The ids of the messages for the filter's event. There is no list if the filter has no event id, or if
-     * {@link Traffic} does not know all sources that the event could have.
+     * The ids of the messages for the filter's event or subject. There is no list if the filter has neither, if the
+     * subject has too many events, or if {@link Traffic} does not know all sources that the event could have.
      */
     private Optional<List<UUID>> findIdsOfEvent(MessageFilter filter) {
         var kinds = Traffic.Filter.ofEvents(filter.consumer(), filter.source(), filter.type());
         return Optional.ofNullable(filter.id())
                 .flatMap(id -> traffic.findLowestIds(kinds, id))
+                .or(() -> Optional.ofNullable(filter.subject()).flatMap(ledgerQueries::findReceiptIdsOfSubject))
                 .map(ledgerQueries::findReceiptIds);
     }
 }

@@ -81,9 +81,7 @@ public class DismissalService implements JobKind<RejectionFilter> {
             throw Replayer.rejectionIsClosed();
         }
         if (!wasUnhandled && !rejectionQueries.hasOpenBefore(id, Position.END.time())) {
-            String type = rejection.event().type();
-            onDismissal(new RejectionCause(
-                    rejection.reason(), rejection.consumer(), rejection.producer(), rejection.schemaVersion(), type));
+            onDismissal(rejection.toCause());
         }
         return rejection;
     }

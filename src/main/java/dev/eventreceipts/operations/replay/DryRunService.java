@@ -22,6 +22,7 @@ import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionStore;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.inbound.delivery.ValidationService;
+import dev.eventreceipts.outbound.outbox.PlaceKeeper;
 import dev.eventreceipts.support.host.HeapBudget;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -57,6 +58,7 @@ public class DryRunService {
     private final LedgerQueries ledgerQueries;
     private final RejectionStore rejectionStore;
     private final ProducerRegistry producers;
+    private final PlaceKeeper placeKeeper;
 
     DryRunService(
             ValidationService validation,
@@ -65,7 +67,9 @@ public class DryRunService {
             LedgerReplay ledgerReplay,
             LedgerQueries ledgerQueries,
             RejectionStore rejectionStore,
-            ProducerRegistry producers) {
+            ProducerRegistry producers,
+            PlaceKeeper placeKeeper) {
+        this.placeKeeper = placeKeeper;
         this.validation = validation;
         this.reader = reader;
         this.contracts = contracts;
@@ -90,7 +94,21 @@ public class DryRunService {
 
     /** Like {@link #tryReplay(List)}, but keeps only one slice of the dry runs in memory. */
     public void tryReplay(List<Rejection> rejections, Consumer<DryRun> action) {
-        forEachSlice(rejections, this::readForReplay, slice -> run(slice).forEach(action));
+        forEachSlice(rejections, this::readForReplay, slice -> {
+            Set<UUID> late = findLate(slice);
+            for (DryRun run : run(slice)) {
+                run.markAsLate(late);
+                action.accept(run);
+            }
+        });
+    }
+
+    /** See {@link PlaceKeeper#findLate}. */
+    Set<UUID> findLate(List<StoredInput> inputs) {
+        return placeKeeper.findLate(inputs.stream()
+                .filter(StoredInput::isValid)
+                .flatMap(StoredInput::eventsToRecord)
+                .toList());
     }
 
     /** Reads the inputs in order, and passes them on whenever they reach {@link Candidate#SLICE_WEIGHT}. */
@@ -259,9 +277,11 @@ public class DryRunService {
         if (rejection.reason().equals(Reason.IDENTITY_CONFLICT.code())) {
             return ownVerdicts(rejection, event, snapshot);
         }
-        List<ConsumerContract> due = snapshot.subscribers(event.type(), rejection.producer()).stream()
+        List<ConsumerContract> due = snapshot.all().stream()
                 .filter(contract -> contract.id().equals(rejection.consumer())
-                        || !rejection.offeredTo().contains(contract.id()))
+                        ? contract.subscribesToOrAwaits(event.type(), rejection.producer())
+                        : contract.subscribesTo(event.type(), rejection.producer())
+                                && !rejection.offeredTo().contains(contract.id()))
                 .toList();
         return due.isEmpty()
                 ? ownVerdicts(rejection, event, snapshot)
@@ -276,7 +296,7 @@ public class DryRunService {
                     .map(contract -> contract.verdict(event));
         }
         return Stream.of(snapshot.find(consumer)
-                .filter(contract -> contract.subscribesTo(event.type(), rejection.producer()))
+                .filter(contract -> contract.subscribesToOrAwaits(event.type(), rejection.producer()))
                 .map(contract -> contract.verdict(event))
                 .orElseGet(() -> noLongerSubscribed(consumer)));
     }

@@ -2,6 +2,7 @@ package dev.eventreceipts.operations.replay;
 
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.rejection.LaterTypePolicy;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionQueries;
 import dev.eventreceipts.core.rejection.RejectionRepository;
@@ -45,6 +46,7 @@ class ListenerRejectionReplayer {
     private final AuditLog audit;
     private final AuditItemTable auditItems;
     private final Database database;
+    private final LaterTypePolicy laterTypes;
 
     private Bookmark bookmark = new Bookmark();
 
@@ -60,7 +62,9 @@ class ListenerRejectionReplayer {
             Replayer replayer,
             AuditLog audit,
             AuditItemTable auditItems,
-            Database database) {
+            Database database,
+            LaterTypePolicy laterTypes) {
+        this.laterTypes = laterTypes;
         this.rejections = rejections;
         this.rejectionQueries = rejectionQueries;
         this.replayer = replayer;
@@ -132,7 +136,9 @@ class ListenerRejectionReplayer {
 
     private void replayInOneTransaction(List<Rejection> page) {
         Map<String, UUID> committedEntries = database.inWriteTransaction(() -> {
-            List<Rejection> replayed = replayer.replayIfAccepted(page);
+            List<Rejection> replayed = replayer.replayIfAccepted(page.stream()
+                    .filter(rejection -> !laterTypes.mayBeCopies(rejection.toCause()))
+                    .toList());
             return addToAuditLog(replayed);
         });
         // An entry is remembered only after the commit, because a rollback removes it.

@@ -1,8 +1,9 @@
 package dev.eventreceipts.operations.replay;
 
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.revision.GapCountTable;
+import dev.eventreceipts.core.revision.GapCountTable.Count;
 import dev.eventreceipts.operations.replay.EventReplayer.Item;
-import dev.eventreceipts.operations.replay.GapCountTable.Count;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.job.Job;

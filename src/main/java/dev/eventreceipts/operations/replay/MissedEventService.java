@@ -1,14 +1,19 @@
 package dev.eventreceipts.operations.replay;
 
+import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.detection.IncidentDetector;
 import dev.eventreceipts.core.detection.IncidentKind;
+import dev.eventreceipts.core.rejection.LaterTypePolicy;
+import dev.eventreceipts.core.rejection.RejectionQueries;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.revision.GapCountTable;
+import dev.eventreceipts.core.revision.GapCountTable.Count;
+import dev.eventreceipts.core.revision.GapCountTable.Key;
 import dev.eventreceipts.core.revision.RevisionPeriod;
 import dev.eventreceipts.core.revision.SubscriptionGap;
 import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
-import dev.eventreceipts.operations.replay.GapCountTable.Count;
 import dev.eventreceipts.operations.replay.MissedEventCounter.Period;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
 import dev.eventreceipts.support.database.DatabaseClock;
@@ -39,9 +44,6 @@ public class MissedEventService implements IncidentDetector {
     /** How the {@link Finding#cause} of a gap begins. */
     public static final String CAUSE_PREFIX = "subscription-gap:";
 
-    /** How the cause of a missed version begins. Dismissals are stored under the cause, so it must not change. */
-    private static final String VERSION_PREFIX = "version:";
-
     /** Limits a consumer's open incidents, because a producer can send any number of versions. The others follow. */
     private static final int MAX_PER_CONSUMER = 20;
 
@@ -50,6 +52,7 @@ public class MissedEventService implements IncidentDetector {
     private final MissedEventCounter counter;
     private final GapCountTable gapCounts;
     private final DatabaseClock clock;
+    private final RejectionQueries rejectionQueries;
 
     // This object's monitor guards the fields below.
 
@@ -61,13 +64,6 @@ public class MissedEventService implements IncidentDetector {
 
     private List<RevisionPeriod> examined = List.of();
 
-    private record Key(String consumer, String cause) {
-
-        static Key of(MissedVersion version) {
-            return new Key(version.consumer(), VERSION_PREFIX + version.type());
-        }
-    }
-
     /** @param replayable null until the consumer subscribes to the type */
     private record Report(MissedVersion version, @Nullable MissedEvents replayable) {}
 
@@ -76,7 +72,9 @@ public class MissedEventService implements IncidentDetector {
             Traffic traffic,
             MissedEventCounter counter,
             GapCountTable gapCounts,
-            DatabaseClock clock) {
+            DatabaseClock clock,
+            RejectionQueries rejectionQueries) {
+        this.rejectionQueries = rejectionQueries;
         this.contracts = contracts;
         this.traffic = traffic;
         this.counter = counter;
@@ -99,7 +97,7 @@ public class MissedEventService implements IncidentDetector {
                         .filter(gap -> gap.cause().equals(cause))
                         .findFirst()
                 : findVersions().stream()
-                        .filter(report -> Key.of(report.version).equals(new Key(consumer, cause)))
+                        .filter(report -> keyOf(report.version).equals(new Key(consumer, cause)))
                         .findFirst()
                         .map(Report::replayable);
         return missed.map(MissedEvents::period);
@@ -166,29 +164,47 @@ public class MissedEventService implements IncidentDetector {
         return reports;
     }
 
+    private static Key keyOf(MissedVersion version) {
+        return new Key(version.consumer(), LaterTypePolicy.CAUSE_PREFIX + version.type());
+    }
+
     private Optional<Report> toReport(MissedVersion version) {
-        Key key = Key.of(version);
+        Key key = keyOf(version);
         RevisionPeriod subscribed = version.subscribed();
         if (dismissed.contains(key)) {
             return Optional.empty();
         }
         if (subscribed == null) {
-            return isDismissed(key) ? Optional.empty() : Optional.of(new Report(version, null));
+            return isDismissed(key) || hasRejectedSinceTheFirst(version)
+                    ? Optional.empty()
+                    : Optional.of(new Report(version, null));
         }
         // The count has its own key, so that a replay closes only this period, whereas a dismissal closes the type.
         var period = new Period(
-                key.consumer,
-                subscribed.number() + ":" + key.cause,
+                key.consumer(),
+                subscribed.number() + ":" + key.cause(),
                 TextFilter.escape(version.type()),
                 version.from(),
                 subscribed.from());
         return counter.findMissed(period, _ -> true)
-                .filter(_ -> !isDismissed(key))
+                .filter(missed -> !isDismissed(key) && (missed.total() > 0 || !hasRejectedSinceTheFirst(version)))
                 .map(missed -> new Report(version, missed));
     }
 
+    /** Whether the consumer's strict order has made it reject the events, which then have an incident of their own. */
+    private boolean hasRejectedSinceTheFirst(MissedVersion version) {
+        return examined.stream()
+                        .filter(period -> period.consumer().equals(version.consumer())
+                                && period.to().isAfter(version.since()))
+                        .filter(period -> version.subscribed() == null
+                                || period.number() < version.subscribed().number())
+                        .allMatch(period -> period.outline().hasMode(EventOrder.STRICT))
+                && rejectionQueries.hasRejectedLaterType(
+                        version.consumer(), version.type(), version.since().plusSeconds(1));
+    }
+
     private boolean isDismissed(Key key) {
-        gapCounts.find(key.consumer, key.cause).ifPresent(_ -> dismissed.add(key));
+        gapCounts.find(key.consumer(), key.cause()).ifPresent(_ -> dismissed.add(key));
         return dismissed.contains(key);
     }
 
@@ -222,7 +238,7 @@ public class MissedEventService implements IncidentDetector {
         return new Finding(
                 IncidentKind.VERSION_MISSED,
                 version.consumer(),
-                Key.of(version).cause,
+                keyOf(version).cause(),
                 "The consumer %s %s the type %s".formatted(version.consumer(), predicate, version.type()),
                 detail,
                 count,

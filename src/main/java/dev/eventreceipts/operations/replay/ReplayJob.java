@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param results the number of inputs per result: a state such as {@code effect-recorded}, {@code filtered},
  *     {@code recorded-but-not-forwarded} if {@code forward-to} lacks the original request, or the reason for a
  *     rejection
+ * @param overtaken how many of the recorded inputs run in strict order after a later event of their key
  * @param rate the maximum number of inputs per second
  */
 @Schema(name = "Replay")
@@ -32,6 +33,7 @@ public record ReplayJob(
         long total,
         long done,
         Map<String, Long> results,
+        long overtaken,
         @JsonUnwrapped Selection selection,
         int rate,
         String operator,
@@ -41,17 +43,25 @@ public record ReplayJob(
 
     static final String NOT_FORWARDED = "recorded-but-not-forwarded";
 
+    /** A job counts one result for each input, so it stores this one instead of {@code effect-recorded}. */
+    static final String OVERTAKEN = "overtaken";
+
     private static final Set<String> ACCEPTED = Set.of(
             DeliveryState.EFFECT_RECORDED.text(), DeliveryState.DUPLICATE_OR_REPLAY_SUPPRESSED.text(), NOT_FORWARDED);
 
     static ReplayJob from(Job job, Selection selection) {
+        Map<String, Long> results = new TreeMap<>(job.results());
+        if (results.remove(OVERTAKEN) != null) {
+            results.merge(DeliveryState.EFFECT_RECORDED.text(), job.count(OVERTAKEN), Long::sum);
+        }
         return new ReplayJob(
                 job.id(),
                 job.state(),
                 job.failure(),
                 job.total(),
                 job.done(),
-                job.results(),
+                results,
+                job.count(OVERTAKEN),
                 selection,
                 job.rate(),
                 job.operator(),

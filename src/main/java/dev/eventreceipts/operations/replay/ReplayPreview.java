@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param total the number of events or rejections
  * @param complete false if counting has stopped after two seconds, so that the numbers are lower bounds
  * @param results the expected {@link ReplayJob#results}; empty for a selection of rejections
+ * @param overtaken how many of the events would run in strict order after a later event of their key
  * @param oldest when the first of the events arrived; absent if there is none, and for a selection of rejections
  * @param warning why the replay may repeat effects; absent if no such reason is known
  */
@@ -17,10 +18,6 @@ public record ReplayPreview(
         long total,
         boolean complete,
         Map<String, Long> results,
+        long overtaken,
         @Nullable Instant oldest,
-        @Nullable String warning) {
-
-    static ReplayPreview ofRejections(long total) {
-        return new ReplayPreview(total, true, Map.of(), null, null);
-    }
-}
+        @Nullable String warning) {}

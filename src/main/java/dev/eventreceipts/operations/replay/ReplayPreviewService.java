@@ -2,6 +2,8 @@ package dev.eventreceipts.operations.replay;
 
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.RevisionPeriod;
 import dev.eventreceipts.core.revision.SubscriptionGap;
@@ -16,6 +18,7 @@ import dev.eventreceipts.support.web.ProblemType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,12 +43,18 @@ class ReplayPreviewService {
     private final EventReplayer eventReplayer;
     private final ContractRegistry contracts;
     private final DatabaseClock clock;
+    private final RejectionRepository rejections;
+    private final DryRunService dryRuns;
 
     ReplayPreviewService(
             StoredEventReader eventReader,
             EventReplayer eventReplayer,
             ContractRegistry contracts,
-            DatabaseClock clock) {
+            DatabaseClock clock,
+            RejectionRepository rejections,
+            DryRunService dryRuns) {
+        this.dryRuns = dryRuns;
+        this.rejections = rejections;
         this.eventReader = eventReader;
         this.eventReplayer = eventReplayer;
         this.contracts = contracts;
@@ -74,6 +84,7 @@ class ReplayPreviewService {
                 .filter(period -> period.consumer().equals(consumer.id()))
                 .toList();
         Set<String> otherVersions = new TreeSet<>();
+        long overtaken = 0;
         Instant oldest = null;
         String cursor = null;
         do {
@@ -89,6 +100,7 @@ class ReplayPreviewService {
                 }
                 if (counted.add(item.countingKey())) {
                     results.merge(item.label(), 1L, Long::sum);
+                    overtaken += item.isOvertaken() ? 1 : 0;
                 }
             }
             cursor = page.next();
@@ -99,7 +111,30 @@ class ReplayPreviewService {
                         warningFor(consumer.id()))
                 .filter(Objects::nonNull)
                 .collect(Collectors.joining(" "));
-        return new ReplayPreview(counted.size(), cursor == null, results, oldest, warning.isEmpty() ? null : warning);
+        return new ReplayPreview(
+                counted.size(), cursor == null, results, overtaken, oldest, warning.isEmpty() ? null : warning);
+    }
+
+    /** Reads the rejections' inputs only if they may reach a consumer in strict order. */
+    ReplayPreview previewRejections(Selection selection, long total) {
+        AtomicLong overtaken = new AtomicLong();
+        boolean isComplete = true;
+        if (contracts.fresh().all().stream()
+                .anyMatch(contract -> contract.isStrict() && selection.mayReach(contract.id()))) {
+            Deadline deadline = Deadline.after(COUNTING_TIME);
+            Iterator<List<Rejection>> pages = rejections
+                    .search()
+                    .where(selection.openRejections())
+                    .oldestFirst()
+                    .withPayloads("input")
+                    .pages()
+                    .iterator();
+            while (pages.hasNext() && !deadline.hasPassed()) {
+                dryRuns.tryReplay(pages.next(), run -> overtaken.addAndGet(run.isOvertaken() ? 1 : 0));
+            }
+            isComplete = !pages.hasNext();
+        }
+        return new ReplayPreview(total, isComplete, Map.of(), overtaken.get(), null, null);
     }
 
     /** See {@link ReplayWarnings#ofPredecessors}. */

@@ -77,14 +77,29 @@ public class EventSearch {
 
     /** Newest first. Even a short or empty page may have a next page. */
     public Page<EventRow> find(ReceiptFilter filter, ConsoleFilter details, Paging paging) {
+        return find(filter, details, null, paging);
+    }
+
+    /** Like {@link #find}, for a filter that may list several outcomes. Each has a search of its own. */
+    Page<EventRow> findWithAnyOutcome(
+            ReceiptFilter filter, ConsoleFilter details, @Nullable Boolean overtaken, Paging paging) {
+        return filter.splitByOutcome().stream()
+                .map(each -> find(each, details, overtaken, paging))
+                .reduce((one, other) -> merge(one, other, paging.size()))
+                .orElseThrow();
+    }
+
+    private Page<EventRow> find(
+            ReceiptFilter filter, ConsoleFilter details, @Nullable Boolean overtaken, Paging paging) {
         details.validate();
         EventOutcome outcome = filter.findOutcome().orElse(null);
         boolean wantsReceipts = !details.selectsOnlyRejections() && (outcome == null || !outcome.isOfRejections());
         boolean wantsRejections = (outcome == null || !outcome.rejections().isEmpty())
                 && !Boolean.TRUE.equals(filter.filtered())
+                && !Boolean.TRUE.equals(overtaken)
                 && filter.duplicatedFrom() == null
                 && details.accepted() == null;
-        Page<EventRow> accepted = wantsReceipts ? findReceipts(filter, details, paging) : NONE;
+        Page<EventRow> accepted = wantsReceipts ? findReceipts(filter, details, overtaken, paging) : NONE;
         if (!wantsRejections) {
             return accepted;
         }
@@ -117,10 +132,14 @@ public class EventSearch {
                 position, rejection.event(), rejection.producer(), rejection.consumer(), outcome, null, rejection);
     }
 
-    private Page<EventRow> findReceipts(ReceiptFilter filter, ConsoleFilter details, Paging paging) {
+    private Page<EventRow> findReceipts(
+            ReceiptFilter filter, ConsoleFilter details, @Nullable Boolean overtaken, Paging paging) {
         Search<StoredReceipt> search = details.selectsAcceptedOnArrival()
                 ? receiptSearch.searchAcceptedOnArrival(filter)
                 : receiptSearch.search(filter);
+        if (overtaken != null) {
+            receiptSearch.limitToOvertaken(search, filter, overtaken);
+        }
         // A message has the id of its receipt.
         return read(search.fetching("event"), details.activity(), "/messages/", paging)
                 .map(EventRow::of);

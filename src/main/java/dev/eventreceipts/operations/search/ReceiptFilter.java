@@ -7,16 +7,17 @@ import dev.eventreceipts.core.traffic.ReceiptKind;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.support.query.Conditions;
 import dev.eventreceipts.support.query.TextFilter;
-import dev.eventreceipts.support.web.ProblemType;
+import dev.eventreceipts.support.web.Times;
 import io.swagger.v3.oas.annotations.media.Schema;
 import jakarta.persistence.criteria.Expression;
 import jakarta.persistence.criteria.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.convert.DurationStyle;
 import org.springframework.data.jpa.domain.Specification;
 import tools.jackson.databind.node.StringNode;
 
@@ -108,13 +109,17 @@ public record ReceiptFilter(
 
     /** @param period such as {@code 24h}; null for no further limit */
     public ReceiptFilter withinLast(@Nullable String period, Instant now) {
-        if (period == null) {
-            return this;
-        }
-        ProblemType.INVALID_PARAMETER.throwIf(
-                !period.matches("\\d{1,4}[mhd]"), "period must be a number of minutes, hours or days, such as 24h.");
-        Instant start = now.minus(DurationStyle.SIMPLE.parse(period));
-        return from != null && from.isAfter(start) ? this : between(start, to);
+        return between(Times.limitToLast(period, from, now), to);
+    }
+
+    /** One filter for each of the outcomes, which are separated by commas. */
+    List<ReceiptFilter> splitByOutcome() {
+        return outcome == null
+                ? List.of(this)
+                : Stream.of(outcome.split(",", -1))
+                        .distinct()
+                        .map(each -> copy(each, producer, source, id, subject, from, to, text -> text))
+                        .toList();
     }
 
     static ReceiptFilter ofProducer(String producer) {
@@ -122,21 +127,29 @@ public record ReceiptFilter(
     }
 
     ReceiptFilter withSender(@Nullable String producer, @Nullable String source) {
-        return copy(producer, source, id, subject, from, to, text -> text);
+        return copy(outcome, producer, source, id, subject, from, to, text -> text);
     }
 
     /** This filter without the spaces around its texts. A text that has only spaces no longer filters. */
     ReceiptFilter strip() {
         return copy(
-                producer, source, id, subject, from, to, text -> text == null || text.isBlank() ? null : text.strip());
+                outcome,
+                producer,
+                source,
+                id,
+                subject,
+                from,
+                to,
+                text -> text == null || text.isBlank() ? null : text.strip());
     }
 
     private ReceiptFilter copy(
             @Nullable String id, @Nullable String subject, @Nullable Instant from, @Nullable Instant to) {
-        return copy(producer, source, id, subject, from, to, text -> text);
+        return copy(outcome, producer, source, id, subject, from, to, text -> text);
     }
 
     private ReceiptFilter copy(
+            @Nullable String outcome,
             @Nullable String producer,
             @Nullable String source,
             @Nullable String id,

@@ -3,6 +3,7 @@ package dev.eventreceipts.operations.search;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.rejection.Rejection;
+import dev.eventreceipts.core.rejection.RejectionCause;
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.support.query.Conditions;
 import dev.eventreceipts.support.query.TextFilter;
@@ -63,6 +64,33 @@ public record RejectionFilter(
         String onlyType = TextFilter.escape(type);
         return new RejectionFilter(
                 null, null, reason, consumer, producer, null, null, onlyType, null, schemaVersion, null, to, null);
+    }
+
+    public static RejectionFilter ofCause(RejectionCause cause) {
+        return ofCause(
+                cause.reason(),
+                Objects.toString(cause.consumer(), ""),
+                Objects.toString(cause.producer(), ""),
+                Objects.toString(cause.type(), ""),
+                Objects.toString(cause.schemaVersion(), ""),
+                null);
+    }
+
+    RejectionFilter since(@Nullable Instant start) {
+        return new RejectionFilter(
+                state,
+                resolution,
+                reason,
+                consumer,
+                producer,
+                source,
+                id,
+                type,
+                subject,
+                schemaVersion,
+                start,
+                to,
+                seenFrom);
     }
 
     /** The only type that this filter matches; null if it has no type, or a prefix. */

@@ -6,6 +6,7 @@ import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.Resolution;
 import dev.eventreceipts.outbound.outbox.MessageQueries;
+import dev.eventreceipts.outbound.outbox.MessageQueries.Explanation;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.query.Paging;
@@ -42,6 +43,9 @@ class TimelineController {
      * @param receivedAt when the event first arrived
      * @param recordedAt when its receipt was recorded, which may have been in a later replay
      * @param deliveredAt when the consumer last processed it, or an operator confirmed that
+     * @param overtaken true if a newer event of its key was delivered before it had its turn; otherwise absent
+     * @param waitsFor the link to the rejection or the message of its key for which it waits
+     * @param result how the last attempt ended, such as {@code status 500}
      * @param href the link to the receipt or the rejection
      */
     record TimelineItem(
@@ -54,12 +58,17 @@ class TimelineController {
             Instant receivedAt,
             @Nullable Instant recordedAt,
             @Nullable Instant deliveredAt,
+            @Nullable Boolean overtaken,
+            @Nullable String waitsFor,
+            @Nullable String result,
             String href) {}
 
     /**
      * Receipts and rejections together, without payloads, the last recorded or rejected first. A resolved rejection is
-     * listed only if the filter asks for rejections, because its receipt says what became of the event.
+     * listed only if the filter asks for rejections, because its receipt says what became of the event. {@code outcome}
+     * may list several outcomes, separated by commas.
      *
+     * @param overtaken whether the event was sent after a newer event of its key
      * @param period only the last minutes, hours or days, such as {@code 24h}
      */
     @GetMapping("/timeline")
@@ -67,18 +76,19 @@ class TimelineController {
             ReceiptFilter filter,
             ConsoleFilter details,
             @RequestParam(required = false) @Nullable String period,
+            @RequestParam(required = false) @Nullable Boolean overtaken,
             Paging paging) {
         ReceiptFilter inPeriod = filter.withinLast(period, clock.instant());
         Times.checkPeriod(inPeriod.from(), inPeriod.to());
-        Page<EventRow> page = eventSearch.find(inPeriod, details, paging);
-        Map<UUID, Instant> deliveries = messageQueries.findDeliveryTimes(page.items().stream()
-                .filter(row -> row.outcome().isDelivered())
+        Page<EventRow> page = eventSearch.findWithAnyOutcome(inPeriod, details, overtaken, paging);
+        Map<UUID, Explanation> messages = messageQueries.explain(page.items().stream()
+                .filter(row -> row.outcome().hasMessage())
                 .map(row -> row.position().id())
                 .toList());
-        return page.map(row -> toItem(row, deliveries.get(row.position().id())));
+        return page.map(row -> toItem(row, messages.getOrDefault(row.position().id(), Explanation.NONE)));
     }
 
-    private static TimelineItem toItem(EventRow row, @Nullable Instant deliveredAt) {
+    private static TimelineItem toItem(EventRow row, Explanation message) {
         Rejection rejection = row.rejection();
         StoredReceipt receipt = row.receipt();
         return new TimelineItem(
@@ -90,7 +100,10 @@ class TimelineController {
                 rejection == null ? null : rejection.resolution(),
                 receipt == null ? row.position().time() : receipt.event().arrivedAt(),
                 receipt == null ? null : receipt.recordedAt(),
-                deliveredAt,
+                message.deliveredAt(),
+                message.overtaken() ? Boolean.TRUE : null,
+                message.waitsFor(),
+                message.result(),
                 receipt == null ? Objects.requireNonNull(rejection).href() : receipt.href());
     }
 }

@@ -2,6 +2,9 @@ package dev.eventreceipts.support.web;
 
 import jakarta.servlet.http.HttpServletRequest;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.springframework.web.context.request.RequestContextHolder;
 import org.springframework.web.context.request.ServletRequestAttributes;
 import org.springframework.web.util.UriUtils;
@@ -30,6 +33,16 @@ public final class Links {
         HttpServletRequest request =
                 ((ServletRequestAttributes) RequestContextHolder.currentRequestAttributes()).getRequest();
         return request.getServletContext().getContextPath() + request.getAttribute(RECEIVER_PATH) + path;
+    }
+
+    /** Leaves out null values. Colons stay as they are, so that times stay readable. */
+    public static String toQuery(Map<String, ? extends @Nullable Object> parameters) {
+        return parameters.entrySet().stream()
+                .filter(entry -> entry.getValue() != null)
+                .map(entry -> entry.getKey() + "="
+                        + UriUtils.encode(String.valueOf(entry.getValue()), StandardCharsets.UTF_8)
+                                .replace("%3A", ":"))
+                .collect(Collectors.joining("&"));
     }
 
     /** The URL of everything about one event. */

@@ -4,6 +4,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.convert.DurationStyle;
 
 /** Reads the times that operators send, and refuses a period that would silently select nothing. */
 public final class Times {
@@ -15,6 +16,21 @@ public final class Times {
         ProblemType.INVALID_PARAMETER.throwIf(
                 from != null && to != null && to.isBefore(from),
                 "The period ends before it begins. Swap the two times.");
+    }
+
+    /**
+     * Returns the later of a start and the start of a period that ends now.
+     *
+     * @param period such as {@code 24h}; null for no further limit
+     */
+    public static @Nullable Instant limitToLast(@Nullable String period, @Nullable Instant from, Instant now) {
+        if (period == null) {
+            return from;
+        }
+        ProblemType.INVALID_PARAMETER.throwIf(
+                !period.matches("\\d{1,4}[mhd]"), "period must be a number of minutes, hours or days, such as 24h.");
+        Instant start = now.minus(DurationStyle.SIMPLE.parse(period));
+        return from != null && from.isAfter(start) ? from : start;
     }
 
     /**

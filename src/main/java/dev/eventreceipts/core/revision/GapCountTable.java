@@ -1,4 +1,4 @@
-package dev.eventreceipts.operations.replay;
+package dev.eventreceipts.core.revision;
 
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.RecordMapper;
@@ -6,34 +6,38 @@ import dev.eventreceipts.support.database.SqlValues;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** Stores what {@link MissedEventCounter} has counted, and which of its incidents a person has dismissed. */
+/** Stores how many events a consumer has missed, and which of those incidents a person has dismissed. */
 @Component
-class GapCountTable {
+public class GapCountTable {
 
     private final Database database;
 
     /**
-     * How many events of a gap are missing; see {@link ReplayPreview}.
+     * How many events of a gap are missing.
      *
      * @param lastReplayAt the end of the last replay that the count takes into account
      */
-    record Count(long total, boolean complete, @Nullable String warning, Instant lastReplayAt) {
+    public record Count(
+            long total, boolean complete, @Nullable String warning, Instant lastReplayAt) {
 
-        static final Count NOTHING_MISSING = new Count(0, true, null, Instant.EPOCH);
+        public static final Count NOTHING_MISSING = new Count(0, true, null, Instant.EPOCH);
 
-        boolean isOpen() {
+        public boolean isOpen() {
             return total > 0 || !complete;
         }
     }
+
+    public record Key(String consumer, String cause) {}
 
     GapCountTable(Database database) {
         this.database = database;
     }
 
-    Optional<Count> find(String consumer, String cause) {
+    public Optional<Count> find(String consumer, String cause) {
         return database.shared()
                 .sql(
                         "select total, complete, warning, last_replay_at as lastReplayAt from event_receipts_gap_count where consumer = ? and cause = ?")
@@ -42,8 +46,16 @@ class GapCountTable {
                 .optional();
     }
 
+    public Set<Key> findKeysWithPrefix(String prefix) {
+        return Set.copyOf(database.reader()
+                .query(
+                        "select consumer, cause from event_receipts_gap_count where cause like ?",
+                        new RecordMapper<>(Key.class),
+                        prefix + "%"));
+    }
+
     /** Stores a count. Returns false and changes nothing if the gap is closed. */
-    boolean store(String consumer, String cause, Count count) {
+    public boolean store(String consumer, String cause, Count count) {
         String insert = "insert into event_receipts_gap_count (consumer, cause) values (?, ?)";
         String update = """
                 update event_receipts_gap_count set total = ?, complete = ?, warning = ?, last_replay_at = ?
