@@ -32,6 +32,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Large events are admitted one at a time, so everything that reads them later must load them one at a time too. */
 @Tag("slow")
+@Tag("slowest")
 class PayloadLimitIntegrationTests {
 
     private static final int EVENTS = 3;

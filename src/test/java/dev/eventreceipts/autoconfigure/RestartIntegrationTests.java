@@ -18,6 +18,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
  * DevTools disables itself under JUnit, so this test does the same by hand.
  */
 @Tag("slow")
+@Tag("slowest")
 class RestartIntegrationTests {
 
     private static final String SHOP = "dev.eventreceipts.autoconfigure.RestartedShop";

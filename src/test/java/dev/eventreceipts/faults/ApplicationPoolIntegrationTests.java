@@ -35,6 +35,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** An application whose pool has HikariCP's defaults, and no {@code socketTimeout} in its URL. */
 @Tag("slow")
+@Tag("slowest")
 @ExtendWith(OutputCaptureExtension.class)
 class ApplicationPoolIntegrationTests {
 

@@ -41,6 +41,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 /** Parts of a failover. {@link DnsFailoverFaultTests} has the whole. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
+@Tag("slowest")
 class ManagedDatabaseIntegrationTests {
 
     private final String url = PostgresServer.newDatabase();

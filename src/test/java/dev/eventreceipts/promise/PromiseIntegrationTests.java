@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * {@code -Dpromise.steps} changes its length.
  */
 @Tag("slow")
+@Tag("slowest")
 class PromiseIntegrationTests {
 
     private static final int STEPS = Integer.getInteger("promise.steps", 100);

@@ -243,9 +243,13 @@ final class Simulation implements AutoCloseable {
                     revision,
                     model.isInsurance ? "'/insured=true'" : "",
                     order.mode() == null ? "" : "order: " + order,
-                    (model.isInsurance ? IntStream.concat(IntStream.range(1, 40), IntStream.range(Scan.FIRST_COPY, Scan.FIRST_COPY + 10)) : IntStream.rangeClosed(1, newestVersion(model)))
-                                    .mapToObj(Scan::typeOf)
-                                    .toList()));
+                    (model.isInsurance
+                                    ? IntStream.concat(
+                                            IntStream.range(1, 40),
+                                            IntStream.range(Scan.FIRST_COPY, Scan.FIRST_COPY + 10))
+                                    : IntStream.rangeClosed(1, newestVersion(model)))
+                            .mapToObj(Scan::typeOf)
+                            .toList()));
             return revision;
         }
     }

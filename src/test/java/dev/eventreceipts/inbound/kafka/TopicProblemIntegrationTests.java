@@ -52,6 +52,7 @@ import tools.jackson.databind.JsonNode;
 /** Topics that cannot be read, or must not be read, and records that are gone. Each test has its own topics. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
+@Tag("slowest")
 class TopicProblemIntegrationTests {
 
     private static EmbeddedKafkaKraftBroker broker;

@@ -51,6 +51,7 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /** A pipeline sends its directory of contracts as a zip file. Only the consumer {@code refunds} has no events. */
 @Tag("slow")
+@Tag("slowest")
 class DirectoryCheckIntegrationTests {
 
     private static final String ORDERS = """

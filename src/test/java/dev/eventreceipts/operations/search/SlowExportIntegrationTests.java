@@ -24,6 +24,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
 @Tag("slow")
+@Tag("slowest")
 @ExtendWith(OutputCaptureExtension.class)
 class SlowExportIntegrationTests {
 

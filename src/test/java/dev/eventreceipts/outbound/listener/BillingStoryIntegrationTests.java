@@ -1,12 +1,12 @@
 package dev.eventreceipts.outbound.listener;
 
-import dev.eventreceipts.core.cloudevent.Fingerprint;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.WebhookListener;
+import dev.eventreceipts.core.cloudevent.Fingerprint;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
@@ -104,7 +104,8 @@ class BillingStoryIntegrationTests {
             send(before, "plan.renewed", "b", "\"account\": \"b\"");
 
             Response incident = awaitIncident(before);
-            assertThat(incident.at("/items/0/title")).isEqualTo("billing does not know the later type plan.changed.v2 from plans");
+            assertThat(incident.at("/items/0/title"))
+                    .isEqualTo("billing does not know the later type plan.changed.v2 from plans");
             assertThat(incident.at("/items/0/severity")).isEqualTo("critical");
             await().until(() -> EFFECTS.size() == 2);
             assertThat(EFFECTS).containsExactlyInAnyOrder("a has 2", "b billed");
@@ -167,7 +168,10 @@ class BillingStoryIntegrationTests {
     }
 
     private Deployment deploy(Class<?> listener) {
-        return new Deployment(database, listener, "event-receipts.producers.plans.tokens=" + Fingerprint.sha256(TOKEN.getBytes(UTF_8)));
+        return new Deployment(
+                database,
+                listener,
+                "event-receipts.producers.plans.tokens=" + Fingerprint.sha256(TOKEN.getBytes(UTF_8)));
     }
 
     private static Response awaitIncident(Deployment deployment) {
@@ -186,8 +190,10 @@ class BillingStoryIntegrationTests {
         String event = """
                 {"specversion": "1.0", "id": "%s", "source": "urn:plans", "type": "%s", "subject": "%3$s",
                     "data": {"schemaVersion": 1, "subscription": "%3$s", %4$s}}""".formatted(ReceiverClient.newId(), type, subscription, member);
-        Response response =
-                deployment.operator().as("Bearer " + TOKEN).post("/events", Map.of("Content-Type", "application/cloudevents+json"), event);
+        Response response = deployment
+                .operator()
+                .as("Bearer " + TOKEN)
+                .post("/events", Map.of("Content-Type", "application/cloudevents+json"), event);
         assertThat(response.status()).as(response.text()).isIn(201, 422);
         return response;
     }

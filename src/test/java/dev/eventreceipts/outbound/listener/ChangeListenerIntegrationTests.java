@@ -39,6 +39,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** The recipes of the manual's page "Change a listener". */
 @Tag("slow")
+@Tag("slowest")
 class ChangeListenerIntegrationTests {
 
     private static final List<String> LISTENERS = List.of("single", "list", "strict");

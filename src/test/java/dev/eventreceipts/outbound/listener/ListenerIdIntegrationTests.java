@@ -27,6 +27,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** A changed id fails startup, and the manual's way to change it handles each event once. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
+@Tag("slowest")
 class ListenerIdIntegrationTests {
 
     private static final String TYPE = "customer.subscription.updated";

@@ -46,6 +46,7 @@ import tools.jackson.databind.JsonNode;
 @ExtendWith(OutputCaptureExtension.class)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
+@Tag("slowest")
 class PayloadChangeIntegrationTests {
 
     private static final String UPDATED = "customer.subscription.updated";

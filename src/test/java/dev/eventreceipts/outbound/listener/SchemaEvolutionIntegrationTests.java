@@ -31,6 +31,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The life of one event type in an application on two instances, which are replaced one at a time. */
 @Tag("slow")
+@Tag("slowest")
 class SchemaEvolutionIntegrationTests {
 
     private static final String TYPE = "com.acme.counted";

@@ -41,6 +41,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** What a listener that is slow, or never returns, does to its other events, to other listeners and to the probes. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("slow")
+@Tag("slowest")
 class SlowListenerIntegrationTests {
 
     private static final String SHORT_TIMEOUT = "slow.timeout=1s";

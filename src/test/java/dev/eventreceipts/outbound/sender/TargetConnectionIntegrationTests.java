@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** How requests reach a URL. The receiver has a JVM of its own, for its system properties and host names. */
 @Tag("slow")
+@Tag("slowest")
 class TargetConnectionIntegrationTests {
 
     private static final String OK = "HTTP/1.1 200 OK\r\n";
