@@ -9,7 +9,6 @@ import dev.eventreceipts.core.rejection.RejectionQueries;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.GapCountTable;
 import dev.eventreceipts.core.revision.GapCountTable.Count;
-import dev.eventreceipts.core.revision.GapCountTable.Key;
 import dev.eventreceipts.core.revision.RevisionPeriod;
 import dev.eventreceipts.core.revision.SubscriptionGap;
 import dev.eventreceipts.core.traffic.ReceiptKind;
@@ -57,7 +56,7 @@ public class MissedEventService implements IncidentDetector {
     // This object's monitor guards the fields below.
 
     /** A dismissal is permanent, so it needs no more queries. */
-    private final Set<Key> dismissed = new HashSet<>();
+    private final Set<GapCountTable.Key> dismissed = new HashSet<>();
 
     /** The earlier months had nothing to report for the {@link #examined} revisions, so they are not read again. */
     private LocalDate firstMonth = LocalDate.EPOCH;
@@ -97,7 +96,7 @@ public class MissedEventService implements IncidentDetector {
                         .filter(gap -> gap.cause().equals(cause))
                         .findFirst()
                 : findVersions().stream()
-                        .filter(report -> keyOf(report.version).equals(new Key(consumer, cause)))
+                        .filter(report -> keyOf(report.version).equals(new GapCountTable.Key(consumer, cause)))
                         .findFirst()
                         .map(Report::replayable);
         return missed.map(MissedEvents::period);
@@ -164,12 +163,12 @@ public class MissedEventService implements IncidentDetector {
         return reports;
     }
 
-    private static Key keyOf(MissedVersion version) {
-        return new Key(version.consumer(), LaterTypePolicy.CAUSE_PREFIX + version.type());
+    private static GapCountTable.Key keyOf(MissedVersion version) {
+        return new GapCountTable.Key(version.consumer(), LaterTypePolicy.CAUSE_PREFIX + version.type());
     }
 
     private Optional<Report> toReport(MissedVersion version) {
-        Key key = keyOf(version);
+        GapCountTable.Key key = keyOf(version);
         RevisionPeriod subscribed = version.subscribed();
         if (dismissed.contains(key)) {
             return Optional.empty();
@@ -203,7 +202,7 @@ public class MissedEventService implements IncidentDetector {
                         version.consumer(), version.type(), version.since().plusSeconds(1));
     }
 
-    private boolean isDismissed(Key key) {
+    private boolean isDismissed(GapCountTable.Key key) {
         gapCounts.find(key.consumer(), key.cause()).ifPresent(_ -> dismissed.add(key));
         return dismissed.contains(key);
     }

@@ -1,5 +1,7 @@
 package dev.eventreceipts.outbound.listener;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -89,6 +91,20 @@ class BillingStoryIntegrationTests {
         }
     }
 
+    static class WithEmptyMethod extends Before {
+
+        @WebhookListener(id = "billing", from = "plans", type = "plan.changed.v2", key = "subject", order = EventOrder.STRICT)
+        void ignoreCopy(ChangeV2 copy) {}
+    }
+
+    static class WithUnmetCondition extends Before {
+
+        @WebhookListener(id = "billing", from = "plans", type = "plan.changed.v2", key = "subject", order = EventOrder.STRICT, when = "/subscription=never")
+        void ignoreCopy(ChangeV2 copy) {
+            EFFECTS.add("a copy has run");
+        }
+    }
+
     @BeforeEach
     void forgetEffects() {
         EFFECTS.clear();
@@ -167,6 +183,18 @@ class BillingStoryIntegrationTests {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(classes = {WithEmptyMethod.class, WithUnmetCondition.class})
+    void teamCanAnswerInAdvance(Class<?> listener) {
+        try (Deployment deployment = deploy(listener)) {
+            sendBothAndRenew(deployment, "a");
+
+            await().until(() -> EFFECTS.contains("a billed"));
+            assertThat(EFFECTS).containsExactly("a has 50", "a billed");
+            assertThat(deployment.operator().get("/rejections").items()).isEmpty();
+        }
+    }
+
     private Deployment deploy(Class<?> listener) {
         return new Deployment(
                 database,
@@ -194,7 +222,7 @@ class BillingStoryIntegrationTests {
                 .operator()
                 .as("Bearer " + TOKEN)
                 .post("/events", Map.of("Content-Type", "application/cloudevents+json"), event);
-        assertThat(response.status()).as(response.text()).isIn(201, 422);
+        assertThat(response.status()).as(response.text()).isIn(200, 201, 422);
         return response;
     }
 }
