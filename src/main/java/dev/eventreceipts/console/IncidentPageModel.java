@@ -89,8 +89,7 @@ record IncidentPageModel(
         return incident != null && incident.isOpen() && (incident.isAboutGap() || incident.isAboutMissedEvents());
     }
 
-    /** Whether a person must say if the producer has switched to a later type, or sends both. */
-    public boolean asksAboutLaterType() {
+    private boolean isAboutLaterType() {
         return incident != null
                 && diagnosis != null
                 && diagnosis.cause().toRejectionCause().isAboutLaterType();
@@ -121,7 +120,7 @@ record IncidentPageModel(
     public long formerlyUnhandled() {
         return incident != null
                         && diagnosis != null
-                        && !asksAboutLaterType()
+                        && !isAboutLaterType()
                         && diagnosis.group().reasonType().isUnknownType()
                 ? Math.max(0, count - incident.count())
                 : 0;

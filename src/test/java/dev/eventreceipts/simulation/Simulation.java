@@ -292,11 +292,9 @@ final class Simulation implements AutoCloseable {
         client().get("/incidents")
                 .items()
                 .valueStream()
-                .filter(incident ->
-                        incident.at("/rejections/0/reason").asString().equals("type-not-in-contract")
-                                && incident.at("/rejections/0/type").asString().matches("scan.v\\d{4}"))
-                .forEach(incident -> operate(
-                        "/incidents/%s/sends-both".formatted(incident.path("id").asString()), ""));
+                .filter(incident -> incident.path("detail").asString().matches("(?s).*scan.v\\d{4} .*sends-both.*"))
+                .map(incident -> "/incidents/%s/sends-both".formatted(incident.path("id").asString()))
+                .forEach(path -> note("  POST %s: %s", path, client().postJson(path, DECISION.formatted("")).status()));
     }
 
     void erase(Scan scan) {
@@ -393,10 +391,11 @@ final class Simulation implements AutoCloseable {
                 for (Row row : read(model).rows()) {
                     switch (row.state()) {
                         case "rejected" -> {
-                            if (model.fateOf(row.event()).scan.isCopy()) {
+                            boolean isCopy = model.fateOf(row.event()).scan.isCopy();
+                            if (isCopy && model.order().isStrict()) {
                                 answerSendsBoth();
                             } else {
-                                decide(model, row, "replay");
+                                decide(model, row, isCopy ? "dismiss" : "replay");
                             }
                         }
                         case "failed", "uncertain" ->

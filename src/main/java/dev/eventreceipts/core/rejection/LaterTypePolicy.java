@@ -54,9 +54,30 @@ public class LaterTypePolicy implements SmartInitializingSingleton {
                         cause.producer());
     }
 
+    /** A dismissal of the incident about a missed version names no producer, so it counts for all of them. */
     private boolean isSentInBoth(String consumer, String type, @Nullable String producer) {
-        return answers.contains(new GapCountTable.Key(consumer, CAUSE_PREFIX + type))
+        Set<GapCountTable.Key> known = answers;
+        String ofAnyProducer = causeOf(type, "");
+        return known.contains(new GapCountTable.Key(consumer, causeOf(type, producer)))
+                || (known.contains(new GapCountTable.Key(consumer, CAUSE_PREFIX + type))
+                        && known.stream().noneMatch(key -> key.consumer().equals(consumer) && key.cause().startsWith(ofAnyProducer)))
                 || unhandledTypes.isDismissed(type, producer);
+    }
+
+    /** No type contains a line break. */
+    private static String causeOf(String type, @Nullable String producer) {
+        return CAUSE_PREFIX + type + "\n" + Objects.toString(producer, "");
+    }
+
+    /** Whether the question is still open. It is not if the consumer has added the type, or no longer waits for it. */
+    public boolean needsAnswer(RejectionCause cause) {
+        if (!cause.isAboutLaterType()) {
+            return false;
+        }
+        String type = Objects.requireNonNull(cause.type());
+        return contracts.freshIfAvailable().find(Objects.requireNonNull(cause.consumer()))
+                .filter(contract -> contract.awaits(type, cause.producer()) || (contract.subscribesTo(type, cause.producer()) && mayBeCopies(cause)))
+                .isPresent();
     }
 
     /**
@@ -82,7 +103,10 @@ public class LaterTypePolicy implements SmartInitializingSingleton {
 
     /** Stores that the producer sends both types, in the caller's transaction. Call {@link #loadAnswers} afterwards. */
     public void answer(RejectionCause cause) {
-        gapCounts.store(Objects.requireNonNull(cause.consumer()), CAUSE_PREFIX + cause.type(), Count.NOTHING_MISSING);
+        String consumer = Objects.requireNonNull(cause.consumer());
+        String type = Objects.requireNonNull(cause.type());
+        gapCounts.store(consumer, causeOf(type, cause.producer()), Count.NOTHING_MISSING);
+        gapCounts.store(consumer, CAUSE_PREFIX + type, Count.NOTHING_MISSING); // so that no version counts as missed
     }
 
     @Override

@@ -56,9 +56,10 @@ public class LaterTypeService {
      * @param path of the incident, for the audit log
      */
     public void answerSendsBoth(List<RejectionCause> causes, String path, String operator, @Nullable String reason) {
+        contracts.reload();
         ProblemType.INVALID_PARAMETER.throwIf(
-                causes.isEmpty() || !causes.getFirst().isAboutLaterType(),
-                "Only an open incident about a later version of a type asks whether the producer sends both.");
+                causes.isEmpty() || !laterTypes.needsAnswer(causes.getFirst()),
+                "This incident does not ask whether the producer sends both types. It has closed, has another cause, or its consumer has changed.");
         RejectionCause cause = causes.getFirst();
         String why = Objects.requireNonNullElse(reason, REASON);
         database.runInWriteTransaction(() -> {

@@ -1,5 +1,7 @@
 package dev.eventreceipts.outbound.listener;
 
+import dev.eventreceipts.core.rejection.RejectionCause;
+import dev.eventreceipts.core.rejection.LaterTypePolicy;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.jupiter.params.ParameterizedTest;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -181,6 +183,22 @@ class BillingStoryIntegrationTests {
             await().until(() -> EFFECTS.size() == 3);
             assertThat(EFFECTS).endsWith("a billed");
         }
+    }
+
+    @Test
+    void answerCountsOnlyForItsProducer() {
+        try (Deployment deployment = deploy(Before.class)) {
+            sendBothAndRenew(deployment, "a");
+            String answer = "/incidents/%s/sends-both".formatted(awaitIncident(deployment).at("/items/0/id"));
+            deployment.operator().postJson(answer, "{}");
+
+            assertThat(deployment.bean(LaterTypePolicy.class).isAnswered(causeFrom("plans"))).isTrue();
+            assertThat(deployment.bean(LaterTypePolicy.class).isAnswered(causeFrom("other"))).isFalse();
+        }
+    }
+
+    private static RejectionCause causeFrom(String producer) {
+        return new RejectionCause("type-not-in-contract", "billing", producer, "1", "plan.changed.v2");
     }
 
     @ParameterizedTest

@@ -102,6 +102,9 @@ class LaterTypeIntegrationTests {
             assertThat(findIncidents()).hasSize(1);
 
             declare("strict", "", ".v2");
+            String answer = "/incidents/%s/sends-both".formatted(incident.path("id").asString());
+            assertThat(client.postJson(answer, "{\"operator\": \"ada\"}").status()).isEqualTo(400);
+            assertThat(awaitIncident().path("detail").asString()).doesNotContain("sends-both");
             assertThat(replay().at("/overtaken")).isEqualTo("0");
 
             awaitEffects("1 2 3");
