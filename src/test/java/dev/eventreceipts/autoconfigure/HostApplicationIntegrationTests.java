@@ -177,13 +177,24 @@ class HostApplicationIntegrationTests {
                         name -> jdbc.update("insert into handled values (?, ?, true)", event.getId(), name);
                 add.accept("own");
                 separate.executeWithoutResult(_ -> add.accept("audit"));
+                boolean isFirst = receipt.attempt() == 1;
                 TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void beforeCommit(boolean readOnly) {
+                        joining.executeWithoutResult(transaction -> {
+                            add.accept("before the commit");
+                            if (isFirst && "rolls back late".equals(event.getSubject())) {
+                                transaction.setRollbackOnly();
+                            }
+                        });
+                        Assert.state(!(isFirst && "throws late".equals(event.getSubject())), "the first attempt fails");
+                    }
+
                     @Override
                     public void afterCommit() {
                         joining.executeWithoutResult(_ -> add.accept("after the commit"));
                     }
                 });
-                boolean isFirst = receipt.attempt() == 1;
                 joining.executeWithoutResult(transaction -> {
                     add.accept("joined");
                     if (isFirst && "rolls back".equals(event.getSubject())) {
@@ -318,12 +329,13 @@ class HostApplicationIntegrationTests {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"throws", "rolls back"})
+    @ValueSource(strings = {"throws", "rolls back", "throws late", "rolls back late"})
     void secondTransactionManagerJoinsUnlessItRequiresANewTransaction(String firstAttempt) {
         String event = deliver("batch", firstAttempt);
 
         await().until(() -> handlersOf(event).contains("after the commit"));
-        assertThat(handlersOf(event)).containsExactlyInAnyOrder("own", "joined", "audit", "audit", "after the commit");
+        assertThat(handlersOf(event))
+                .containsExactlyInAnyOrder("own", "joined", "audit", "audit", "before the commit", "after the commit");
     }
 
     @Test
