@@ -25,12 +25,13 @@ import java.lang.annotation.Target;
  *
  * <p>A Lombok class or a Kotlin data class works too. An event must mention each property of a JavaBean that has a
  * field, unless that is transient, an {@code Optional}, has a runtime annotation named {@code Nullable}, or has an
- * initial value other than 0, false or null. A null is a value, except for a primitive, a key or a compared value. If
- * the class marks some properties with {@code @NotNull}, {@code @NotBlank}, {@code @NotEmpty} or
- * {@code @JsonProperty(required = true)}, only those and the primitive ones are required, and must not be null. These
- * rules apply if the class's package begins with the same two parts as that of your {@code @SpringBootApplication} or
- * of the listener, or with the same three after a shared beginning such as {@code io.github} or {@code uk.co}. Any
- * other JavaBean has only optional properties.
+ * initial value other than 0, false or null, or {@code @JsonInclude(NON_DEFAULT)} applies to it. A null is a value,
+ * except for a primitive, a key or a compared value. If the class marks some properties with {@code @NotNull},
+ * {@code @NotBlank}, {@code @NotEmpty} or {@code @JsonProperty(required = true)}, only those and the primitive ones are
+ * required, and must not be null. These rules apply if the class's package begins with the same two parts as that of
+ * your {@code @SpringBootApplication} or of the listener, or with the same three after a shared beginning such as
+ * {@code io.github} or {@code uk.co}. {@code @JsonProperty(required = true)} counts in any class, and despite an
+ * initial value, unless the property is nullable.
  *
  * <p>An optional number needs a wrapper type, as in {@code @Nullable Integer}. If an optional field is absent or null,
  * but an unread member beside it has a value and differs only in case, {@code _} or {@code -}, the event is rejected,

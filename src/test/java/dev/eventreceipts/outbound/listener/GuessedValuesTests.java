@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.example.client.GeneratedInvoice;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonAnySetter;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonTypeName;
@@ -111,6 +113,33 @@ class GuessedValuesTests {
         public Long tip;
         public Boolean gift;
         public int quantity = 1;
+    }
+
+    static class MarkedBesideAValue {
+        @JsonProperty(required = true)
+        public List<String> lines = List.of();
+
+        @JsonProperty(required = true)
+        public @Nullable String note;
+    }
+
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    static class WithoutZeros {
+        @JsonProperty(required = true)
+        public String id;
+
+        public long tip;
+        public boolean paid;
+    }
+
+    /** As Lombok generates a class for {@code @Builder.Default} with the value false. */
+    static class BuiltWithDefault {
+        public long amount;
+        public boolean paid = $default$paid();
+
+        private static boolean $default$paid() {
+            return false;
+        }
     }
 
     static class OpenPayment extends Payment {
@@ -281,6 +310,10 @@ class GuessedValuesTests {
                         "{'value':{'id':'a','amount':0,'paid':false}}",
                         "{'value':{'id':'a','amount':7,'isPaid':true}}",
                         "missing-data-value.paid"),
+                arguments(new Reads<MarkedBesideAValue>() {}, "{'lines':[]}", "{'items':[]}", "missing-data-lines"),
+                arguments(new Reads<GeneratedInvoice>() {}, "{'amount':1}", "{'total':1}", "missing-data-amount"),
+                arguments(new Reads<WithoutZeros>() {}, "{'id':'a'}", "{'tip':1}", "missing-data-id"),
+                arguments(new Reads<BuiltWithDefault>() {}, "{'amount':1}", "{'paid':true}", "missing-data-amount"),
                 arguments(new Reads<OpenPayment>() {}, "{'amount':1}", "{'total':1}", "missing-data-amount"),
                 arguments(new Reads<List<Customer>>() {}, "[{'name':null}]", "[{}]", "missing-data-name"),
                 arguments(new Reads<Box<Payment>>() {}, "{'value':{'amount':1}}", "{'value':{}}", "value.amount"),
