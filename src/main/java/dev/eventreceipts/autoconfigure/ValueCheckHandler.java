@@ -6,6 +6,7 @@ import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.support.host.InvalidSetupException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -63,6 +64,10 @@ final class ValueCheckHandler implements BindHandler {
             if (property != null && !ObjectUtils.isEmpty(property.getValue())) {
                 check(key, target.getType().toClass(), property.getValue());
             }
+            if (!takesList(target.getType().toClass()) && source.getConfigurationProperty(key.append("[0]")) != null) {
+                throw sources.mistake(
+                        key + " must be " + format(target.getType().toClass()) + ", not a list");
+            }
         }
         return target;
     }
@@ -82,6 +87,11 @@ final class ValueCheckHandler implements BindHandler {
         if (SECRET.matcher(key.toString()).matches() && !(value instanceof CharSequence)) {
             throw sources.mistake(key + " was not read as a string: put the secret in quotes");
         }
+    }
+
+    /** A map gets the indexes of a list as its keys, and rejects them itself. */
+    private static boolean takesList(Class<?> type) {
+        return type.isArray() || Collection.class.isAssignableFrom(type) || type == Map.class || type == Object.class;
     }
 
     /**
