@@ -1,5 +1,6 @@
 package dev.eventreceipts.support.database;
 
+import dev.eventreceipts.support.host.InvalidSetupException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -17,7 +18,14 @@ import org.springframework.transaction.support.TransactionTemplate;
  * Supabase's and Neon's public APIs, which get all privileges on each new table by default. It runs at every startup,
  * because a restore or a {@code grant on all tables} brings the privileges back.
  */
-final class ApiRoleRevoker {
+public final class ApiRoleRevoker {
+
+    public static final String PROBLEM =
+            "The roles of a public API can read the payloads in the tables of Event Receipts";
+
+    /** The statement follows. */
+    public static final String ADVICE =
+            "The database user could not revoke their privileges. Run this as the tables' owner: ";
 
     /** The receiver's tables, without their prefix. The prefix alone could match a table of the application. */
     private static final String TABLES = """
@@ -44,7 +52,8 @@ final class ApiRoleRevoker {
     private ApiRoleRevoker() {}
 
     /**
-     * Revokes the privileges. If that is not possible, it logs a warning, and startup continues.
+     * Revokes the privileges. If that is not possible, startup fails while no event is stored. Otherwise it goes on,
+     * because a stopped receiver would hide nothing, and an incident opens.
      *
      * @param owner the connections that run the migrations
      */
@@ -60,14 +69,15 @@ final class ApiRoleRevoker {
                     "The roles of a public API had privileges on the tables of Event Receipts, which were revoked: {}",
                     found.get());
         }
-        revoke.ifPresent(sql -> log.warn(
-                "The roles of a public API have privileges on the tables of Event Receipts, which contain payloads,"
-                        + " and the database user could not revoke them. Run this as their owner: {}",
-                sql));
+        String anyEvent =
+                "select exists (select from event_receipts_event) or exists (select from event_receipts_rejection)";
+        if (revoke.isPresent() && !Boolean.TRUE.equals(receiver.queryForObject(anyEvent, Boolean.class))) {
+            throw new InvalidSetupException(PROBLEM + ".", ADVICE + revoke.get());
+        }
     }
 
     /** Returns the statement that revokes the present privileges; empty if there are none. */
-    private static Optional<String> buildRevoke(JdbcTemplate jdbc) {
+    public static Optional<String> buildRevoke(JdbcTemplate jdbc) {
         List<Grant> grants = jdbc.query(FIND_GRANTS, (row, _) -> new Grant(row.getString(1), row.getString(2)), TABLES);
         if (grants.isEmpty()) {
             return Optional.empty();

@@ -1,15 +1,19 @@
 package dev.eventreceipts.support.database;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.fixtures.PostgresServer;
+import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.RunningReceiver;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -59,19 +63,19 @@ class ApiRoleIntegrationTests {
     }
 
     @Test
-    void userWhoDoesNotOwnTheTablesStartsWithAWarningUnlessAMigrationUserRevokes(CapturedOutput log) {
+    void userWhoCannotRevokeDoesNotStartWithoutEventsUnlessAMigrationUserRevokes() {
         migrate("postgres", new MockEnvironment());
         jdbc.execute(GRANT);
 
-        migrate("not_owner", new MockEnvironment());
-        assertThat(log).containsPattern("as their owner: revoke all on .*event_receipts_history from anon");
+        assertThatThrownBy(() -> migrate("not_owner", new MockEnvironment()))
+                .hasMessageFindingMatch("owner: revoke all on .*event_receipts_history from anon");
 
         migrate("not_owner", new MockEnvironment().withProperty("spring.flyway.user", "postgres"));
         assertThat(findExposed()).containsExactly("event_receipts_report", "orders");
     }
 
     @Test
-    void instanceStartsWhileAnotherOneRevokes(CapturedOutput log) throws SQLException {
+    void instanceStartsWhileAnotherOneRevokes() throws SQLException {
         migrate("postgres", new MockEnvironment());
         jdbc.execute(GRANT);
         CompletableFuture<Void> second;
@@ -85,7 +89,27 @@ class ApiRoleIntegrationTests {
         second.join();
 
         assertThat(findExposed()).containsExactly("event_receipts_report", "orders");
-        assertThat(log).doesNotContain("as their owner");
+    }
+
+    @Test
+    @Tag("slow")
+    void userWhoCannotRevokeOpensAnIncidentOnceEventsAreStored() {
+        String inSchema = url + "?currentSchema=" + jdbc.queryForObject("select current_schema", String.class);
+        try (RunningReceiver owner = RunningReceiver.start(inSchema + "&user=postgres&password=postgres")) {
+            owner.client().binary("stored", ReceiverClient.data(1, "paid"));
+        }
+        jdbc.execute(GRANT);
+
+        try (RunningReceiver receiver = RunningReceiver.start(inSchema + "&user=not_owner&password=postgres")) {
+            var incidents = await().until(
+                            () -> receiver.client().get("/incidents"),
+                            page -> !page.items().isEmpty());
+            assertThat(incidents.at("/items/0/severity")).isEqualTo("critical");
+
+            jdbc.execute(incidents.at("/items/0/detail").replaceFirst(".*owner: ", ""));
+
+            await().until(() -> receiver.client().get("/incidents").items().isEmpty());
+        }
     }
 
     private boolean isAnySessionBlocked() {
