@@ -60,7 +60,7 @@ public record StrayVersion(JsonNode version, Place place, String name) {
         if (!event.json().isMissingNode()) {
             return amongMembersOf(event.json(), Place.DATA);
         }
-        JsonNode text = event.data() != null && beginsAsObject(event.data()) ? parseText(event.data()) : null;
+        JsonNode text = event.data() != null && beginsAsObject(event.data()) ? parseText(event, event.data()) : null;
         if (text == null) {
             return null;
         }
@@ -77,7 +77,10 @@ public record StrayVersion(JsonNode version, Place place, String name) {
     }
 
     /** Unlike JSON, text may have a byte order mark, and letters that are not in UTF-8. */
-    private static @Nullable JsonNode parseText(byte[] data) {
+    private static @Nullable JsonNode parseText(ValidEvent event, byte[] data) {
+        if (UnlabelledJson.read(event).isObject()) {
+            return UnlabelledJson.read(event);
+        }
         String text = new String(data, StandardCharsets.UTF_8);
         return StrictJson.parse(text.substring(text.indexOf('{')).getBytes(StandardCharsets.UTF_8));
     }

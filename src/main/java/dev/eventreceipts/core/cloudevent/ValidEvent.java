@@ -1,6 +1,7 @@
 package dev.eventreceipts.core.cloudevent;
 
 import java.time.OffsetDateTime;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -28,6 +29,7 @@ import tools.jackson.databind.node.LongNode;
  *     the event did not come from Kafka
  * @param strayVersion null if the event has none, or is a webhook. It is not stored with a recorded event
  * @param hasUnreadableTime whether a webhook has a value for its time that is not one. It is not stored either
+ * @param unlabelled the cache of {@link UnlabelledJson#read}
  */
 public record ValidEvent(
         String id,
@@ -44,7 +46,8 @@ public record ValidEvent(
         boolean isVersionFromExtension,
         byte @Nullable [] recordKey,
         @Nullable StrayVersion strayVersion,
-        boolean hasUnreadableTime) {
+        boolean hasUnreadableTime,
+        UnlabelledJson unlabelled) {
 
     /** The schema version of an event that names none, because few producers number their first version. */
     public static final JsonNode FIRST_VERSION = LongNode.valueOf(1);
@@ -158,7 +161,8 @@ public record ValidEvent(
                 isVersionFromExtension,
                 recordKey,
                 strayVersion,
-                hasUnreadableTime);
+                hasUnreadableTime,
+                Arrays.equals(data, this.data) ? unlabelled : new UnlabelledJson());
     }
 
     public EventSummary summary() {

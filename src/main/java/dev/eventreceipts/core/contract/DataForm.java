@@ -1,7 +1,9 @@
 package dev.eventreceipts.core.contract;
 
+import dev.eventreceipts.core.cloudevent.StrayVersion;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.StringUtils;
 import tools.jackson.core.JsonPointer;
 import tools.jackson.databind.JsonNode;
 
@@ -23,6 +25,13 @@ final class DataForm {
      * @return the end of a sentence, which begins with "needs"; null if the data has such a form
      */
     static @Nullable String unmetNeed(ValidEvent event, JsonNode data, JsonPointer pointer) {
+        StrayVersion inText = event.strayVersion();
+        if (data.isMissingNode() && event.isVersionFromExtension() && inText != null) {
+            return "needs one version, but the event's extension names %s, and its data names %s"
+                    .formatted(
+                            StringUtils.truncate(event.versionOrFirst().toString()),
+                            StringUtils.truncate(inText.version().toString()));
+        }
         if (data.isMissingNode()) {
             return event.data() == null ? null : "needs JSON data with a media type such as application/json";
         }

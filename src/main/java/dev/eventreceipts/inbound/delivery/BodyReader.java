@@ -16,6 +16,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -85,20 +86,26 @@ final class BodyReader {
      */
     Body read(HttpServletRequest request) {
         long factor = AvroData.isAvro(request.getContentType()) ? AVRO_FACTOR : JSON_FACTOR;
-        return read(request, limits.maxBytesOfCloudEvents(), factor, ReceiptBudget.SHORT_WAIT);
+        return read(
+                request,
+                limits.maxBytesOfCloudEvents(),
+                factor,
+                ReceiptBudget.SHORT_WAIT,
+                HeapBudget::estimateMemoryOfCloudEvents);
     }
 
     /** Reads the body of a webhook, like {@link #read}. */
     Body readWebhook(HttpServletRequest request, ProviderDefinition provider) {
         long limit = provider.parsesBeforeVerifying() ? limits.maxBytesParsedUnverified() : limits.maxBytesOfWebhooks();
-        return read(request, limit, HeapBudget.COPIES_OF_BODY, ReceiptBudget.LONG_WAIT);
+        return read(request, limit, HeapBudget.COPIES_OF_BODY, ReceiptBudget.LONG_WAIT, HeapBudget::estimateMemory);
     }
 
-    private Body read(HttpServletRequest request, long limit, long factor, Duration maxWait) {
+    private Body read(
+            HttpServletRequest request, long limit, long factor, Duration maxWait, ToLongFunction<byte[]> estimator) {
         Upload upload = uploads.begin();
         try {
             byte[] bytes = receive(request, limit, upload);
-            long estimate = HeapBudget.estimateMemory(bytes);
+            long estimate = estimator.applyAsLong(bytes);
             return new Body(
                     bytes,
                     upload,

@@ -1,5 +1,10 @@
 package dev.eventreceipts.support.host;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * The parts of the heap that the receiver may use, in bytes or in threads. The heap belongs to the application, which
  * may keep half of it filled. The shares are separate, so that unverified requests cannot starve verified ones.
@@ -16,6 +21,8 @@ public record HeapBudget(long heap) {
 
     /** Estimated heap bytes for each parsed value, which is counted by a separator such as a comma or a colon. */
     private static final int NODE_BYTES = 60;
+
+    private static final Pattern ENCODED_DATA = Pattern.compile("\"data_base64\"\\s*+:\\s*+\"([A-Za-z0-9+/\\\\]*+)");
 
     /** For the bodies that are arriving or waiting. No single body may be larger. */
     public long uploads() {
@@ -84,6 +91,19 @@ public record HeapBudget(long heap) {
                 case ',', ':', '&', '=', '%' -> NODE_BYTES;
                 default -> 0;
             };
+        }
+        return bytes;
+    }
+
+    /** Like {@link #estimateMemory}, but decodes each {@code data_base64}, because that data may be JSON too. */
+    public static long estimateMemoryOfCloudEvents(byte[] body) {
+        long bytes = estimateMemory(body);
+        Matcher encoded = ENCODED_DATA.matcher(new String(body, StandardCharsets.ISO_8859_1));
+        while (encoded.find()) {
+            // Whole groups of four characters can always be decoded.
+            String digits = encoded.group(1).replace("\\", "");
+            byte[] data = Base64.getDecoder().decode(digits.substring(0, digits.length() & ~3));
+            bytes += estimateMemory(data) - (long) COPIES_OF_BODY * data.length;
         }
         return bytes;
     }

@@ -59,7 +59,8 @@ class CloudEventReaderTests {
                         false,
                         null,
                         null,
-                        false));
+                        false,
+                        new UnlabelledJson()));
         assertThat(event.data()).asString().isEqualTo(Deliveries.DATA);
         assertThat(event.schemaVersion()).hasToString("1");
     }

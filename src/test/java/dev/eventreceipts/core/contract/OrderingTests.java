@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.eventreceipts.EventOrder;
+import dev.eventreceipts.core.cloudevent.UnlabelledJson;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.schema.InvalidContractException;
 import dev.eventreceipts.core.schema.JsonValues;
@@ -165,7 +166,22 @@ class OrderingTests {
     private static String evaluate(String keys, String data, byte @Nullable [] recordKey) {
         JsonNode json = JsonValues.parse(data);
         var event = new ValidEvent(
-                "1", "urn:a", "a", null, null, null, null, Map.of(), null, json, null, false, recordKey, null, false);
+                "1",
+                "urn:a",
+                "a",
+                null,
+                null,
+                null,
+                null,
+                Map.of(),
+                null,
+                json,
+                null,
+                false,
+                recordKey,
+                null,
+                false,
+                new UnlabelledJson());
         ConsumerContract contract = ContractYamlTests.read("{ id: a, types: [a], %s }".formatted(keys));
         Verdict verdict = contract.verdict(event);
         if (verdict instanceof Verdict.Rejected rejected) {

@@ -11,6 +11,7 @@ import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -30,7 +31,16 @@ class GuessedValueIntegrationTests {
 
     record Order(@Nullable String couponCode) {}
 
+    record Checked(int amount) {
+        Checked {
+            throw new IllegalArgumentException("the limit of this customer is 500");
+        }
+    }
+
     static class Listeners {
+
+        @WebhookListener(id = "checked-listener", type = "listener.checked")
+        void readChecked(Checked checked) {}
 
         @WebhookListener(
                 id = "order-listener",
@@ -130,6 +140,37 @@ class GuessedValueIntegrationTests {
 
             assertThat(response.status()).as(response.text()).isEqualTo(201);
         }
+    }
+
+    @Test
+    void onlyOperatorsSeeTheMessageOfAConstructor() {
+        Response response = send("listener.checked", null, "{'amount':900}");
+        Response check =
+                receiver.client().post("/events/check", Map.of("Content-Type", "application/cloudevents+json"), """
+                {"specversion": "1.0", "id": "a", "source": "urn:a", "type": "listener.checked", "data": {"amount": 900}}""");
+
+        assertThat(List.of(response.text(), check.text()))
+                .allSatisfy(text -> assertThat(text)
+                        .contains("the constructor of Checked rejects")
+                        .doesNotContain("customer"));
+        assertThat(receiver.client().get(response.at("/rejection")).text()).contains("customer is 500");
+    }
+
+    @Test
+    void versionInTextThatContradictsTheExtensionIsNamedIfTheDataIsRead() {
+        String event = """
+                {"specversion": "1.0", "id": "%1$s", "source": "urn:a", "type": "%1$s", "schemaversion": "1",
+                    "datacontenttype": "text/plain", "data": "{\\"schemaVersion\\": 2}"}""";
+        var headers = Map.of("Content-Type", "application/cloudevents+json");
+
+        assertThat(receiver.client()
+                        .post("/events", headers, event.formatted("file.order"))
+                        .at("/detail"))
+                .contains("extension names 1, and its data names 2");
+        assertThat(receiver.client()
+                        .post("/events", headers, event.formatted("file.bare"))
+                        .status())
+                .isEqualTo(201);
     }
 
     @Test
