@@ -37,6 +37,8 @@ contractsConfigMap: ""
 
 # The host name to which producers send, over HTTPS.
 host: ""
+# The networks of all proxies in front of the receiver, as in [10.0.1.0/24]. By default, every private address may name a client's address.
+proxies: []
 # Publishes only the addresses for producers at that host: /events, /events/check, /webhooks/ and each producer's own path.
 ingress:
   enabled: false

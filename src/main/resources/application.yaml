@@ -58,7 +58,7 @@ server:
   max-http-request-header-size: 64KB # ids and sources may be long
   tomcat:
     connection-timeout: 10s # between two reads of a request
-    keep-alive-timeout: 60s
+    keep-alive-timeout: 75s # above the idle time of a load balancer, which would otherwise send on a closing connection
     max-connections: 1000 # each may need 70 KB for its headers: 5,000 connections that send one byte each would fill 512 MB
     max-http-form-post-size: 256KB # the same limit as for operators' other requests
     max-keep-alive-requests: -1

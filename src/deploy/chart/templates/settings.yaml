@@ -17,6 +17,9 @@ data:
     # If no credentials are configured, this address makes startup fail with a message, instead of the probes failing silently.
     server.address: 0.0.0.0
     server.request.header.forwarded.strategy: web-server
+    {{- with .Values.proxies }}
+    server.tomcat.remoteip.internal-proxies: {{ join ", " . | quote }}
+    {{- end }}
     {{- with .Values.console.host }}
     event-receipts.console-url: https://{{ . }}/console
     {{- end }}
