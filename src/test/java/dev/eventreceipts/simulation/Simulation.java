@@ -293,8 +293,11 @@ final class Simulation implements AutoCloseable {
                 .items()
                 .valueStream()
                 .filter(incident -> incident.path("detail").asString().matches("(?s).*scan.v\\d{4} .*sends-both.*"))
-                .map(incident -> "/incidents/%s/sends-both".formatted(incident.path("id").asString()))
-                .forEach(path -> note("  POST %s: %s", path, client().postJson(path, DECISION.formatted("")).status()));
+                .map(incident ->
+                        "/incidents/%s/sends-both".formatted(incident.path("id").asString()))
+                .forEach(path -> note(
+                        "  POST %s: %s",
+                        path, client().postJson(path, DECISION.formatted("")).status()));
     }
 
     void erase(Scan scan) {

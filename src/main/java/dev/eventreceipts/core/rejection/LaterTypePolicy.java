@@ -60,7 +60,9 @@ public class LaterTypePolicy implements SmartInitializingSingleton {
         String ofAnyProducer = causeOf(type, "");
         return known.contains(new GapCountTable.Key(consumer, causeOf(type, producer)))
                 || (known.contains(new GapCountTable.Key(consumer, CAUSE_PREFIX + type))
-                        && known.stream().noneMatch(key -> key.consumer().equals(consumer) && key.cause().startsWith(ofAnyProducer)))
+                        && known.stream()
+                                .noneMatch(key -> key.consumer().equals(consumer)
+                                        && key.cause().startsWith(ofAnyProducer)))
                 || unhandledTypes.isDismissed(type, producer);
     }
 
@@ -75,8 +77,11 @@ public class LaterTypePolicy implements SmartInitializingSingleton {
             return false;
         }
         String type = Objects.requireNonNull(cause.type());
-        return contracts.freshIfAvailable().find(Objects.requireNonNull(cause.consumer()))
-                .filter(contract -> contract.awaits(type, cause.producer()) || (contract.subscribesTo(type, cause.producer()) && mayBeCopies(cause)))
+        return contracts
+                .freshIfAvailable()
+                .find(Objects.requireNonNull(cause.consumer()))
+                .filter(contract -> contract.awaits(type, cause.producer())
+                        || (contract.subscribesTo(type, cause.producer()) && mayBeCopies(cause)))
                 .isPresent();
     }
 

@@ -15,8 +15,8 @@ import org.springframework.util.Assert;
  * @param keepUndeclaredConsumers how long a consumer collects events, without sending them, if no running instance
  *     declares it. The default is {@code 10m}, and {@code 0s} with the embedded database and in tests
  * @param instanceTimeout how long an instance counts as running after its last heartbeat; at least 3s
- * @param removedListeners the ids of the listeners that this release has removed. Startup then does not mistake a new
- *     listener of the same events for one of them
+ * @param removedListeners the ids of the listeners and contract files that this release has removed. Startup then does
+ *     not mistake a new listener of the same events for one of them
  */
 @ConfigurationProperties("event-receipts")
 public record ContractProperties(

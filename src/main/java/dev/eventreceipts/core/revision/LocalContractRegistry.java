@@ -47,10 +47,11 @@ class LocalContractRegistry implements MeterBinder, SmartInitializingSingleton {
     private volatile boolean isReloadDue;
 
     /** @throws InvalidContractException if a contract is invalid, so that startup fails */
-    LocalContractRegistry(List<ContractSource> sources, List<DeclarationCheck> checks, HistoryCheck historyCheck) {
+    LocalContractRegistry(
+            List<ContractSource> sources, List<DeclarationCheck> checks, List<HistoryCheck> historyChecks) {
         this.sources = sources;
         this.checks = checks;
-        this.historyCheck = historyCheck;
+        this.historyCheck = declared -> historyChecks.forEach(check -> check.check(declared));
         read(_ -> {}); // The tables may not exist yet.
     }
 

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param type the event's type, or a prefix such as {@code invoice.*}; write {@code \*} for a type that itself ends in
  *     an asterisk
  * @param subject the event's subject
+ * @param hasData whether the event's data is still stored, so that it can be sent again
  * @param from the earliest {@code changedAt}; {@code to} is exclusive
  */
 public record MessageFilter(
@@ -44,16 +45,18 @@ public record MessageFilter(
         @Nullable String id,
         @Nullable String type,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String subject,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean hasData,
         @Nullable Instant from,
         @Nullable Instant to) {
 
     /** Selects a consumer's messages by their outcome and their last result. */
     public static MessageFilter ofConsumer(String consumer, @Nullable String outcome, @Nullable String result) {
-        return new MessageFilter(outcome, result, null, consumer, null, null, null, null, null, null);
+        return new MessageFilter(outcome, result, null, consumer, null, null, null, null, null, null, null);
     }
 
     public MessageFilter between(@Nullable Instant from, @Nullable Instant to) {
-        return new MessageFilter(outcome, result, resultVersion, consumer, source, id, type, subject, from, to);
+        return new MessageFilter(
+                outcome, result, resultVersion, consumer, source, id, type, subject, hasData, from, to);
     }
 
     /** This filter without the messages that have changed after a time. */
@@ -61,7 +64,8 @@ public record MessageFilter(
         Instant end = time.plus(1, ChronoUnit.MICROS);
         return to != null && to.isBefore(end)
                 ? this
-                : new MessageFilter(outcome, result, resultVersion, consumer, source, id, type, subject, from, end);
+                : new MessageFilter(
+                        outcome, result, resultVersion, consumer, source, id, type, subject, hasData, from, end);
     }
 
     /** Whether the selection stops growing: it has a last time, one event, or the version of a former release. */
@@ -86,6 +90,7 @@ public record MessageFilter(
         values.put("outcome", outcome);
         values.put("result", result);
         values.put("type", type);
+        values.put("hasData", hasData);
         values.put("id", id);
         values.put("source", source);
         return Links.toQuery(values);

@@ -62,6 +62,7 @@ public class MessageSearch {
         Specification<OutboxMessage> conditions = Specification.allOf(
                 separatePendingFromRetrying(outcomes),
                 hasResult(filter.result()),
+                hasData(filter.hasData()),
                 (message, _, _) -> message.get("state").in(states),
                 Conditions.equal("consumer", filter.consumer()),
                 Conditions.equal("resultVersion", filter.resultVersion()),
@@ -135,6 +136,13 @@ public class MessageSearch {
                 .where(Conditions.equal("consumer", listener))
                 .where(Conditions.equal("resultCode", code.value()))
                 .withPayloads("receipt.event.content");
+    }
+
+    private static Specification<OutboxMessage> hasData(@Nullable Boolean isWanted) {
+        Specification<OutboxMessage> isStored = Specification.allOf(
+                Conditions.equal("receipt.projectionRemoved", false),
+                Conditions.equal("receipt.event.dataRemoved", false));
+        return isWanted == null ? Specification.unrestricted() : isWanted ? isStored : Specification.not(isStored);
     }
 
     /**

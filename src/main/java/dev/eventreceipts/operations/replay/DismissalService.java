@@ -15,9 +15,9 @@ import dev.eventreceipts.support.job.JobKind;
 import dev.eventreceipts.support.job.JobRequest;
 import dev.eventreceipts.support.job.JobService;
 import dev.eventreceipts.support.job.Step;
-import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.query.Position;
+import dev.eventreceipts.support.query.Search;
 import dev.eventreceipts.support.web.ProblemException;
 import java.util.Collections;
 import java.util.List;
@@ -92,6 +92,10 @@ public class DismissalService implements JobKind<RejectionFilter> {
      * @return the job, which has already ended unless more than about 1,000 rejections match
      */
     public Job dismissAll(RejectionFilter filter, String operator, String reason) {
+        return start(this, filter, operator, reason);
+    }
+
+    Job start(JobKind<RejectionFilter> kind, RejectionFilter filter, String operator, String reason) {
         var cause = new RejectionCause(
                 Objects.toString(filter.reason(), ""),
                 filter.consumer(),
@@ -102,8 +106,8 @@ public class DismissalService implements JobKind<RejectionFilter> {
         // may stay without a subscriber. An operator who only dismisses old events that were never an incident has not
         // agreed to that, and the type may have gained and lost a subscriber since.
         boolean wasIncident = findIncidentsOfType(cause).findAny().isPresent();
-        Job job = jobs.startNow(new JobRequest<>(this, filter, operator, reason));
-        if (wasIncident && job.done() > 0) {
+        Job job = jobs.startNow(new JobRequest<>(kind, filter, operator, reason));
+        if (wasIncident && job.count(DISMISSED) > 0) {
             onDismissal(cause);
         }
         return job;
@@ -140,21 +144,21 @@ public class DismissalService implements JobKind<RejectionFilter> {
 
     @Override
     public Step findNextStep(Job job, RejectionFilter filter, Paging paging) {
-        Page<Rejection> page = rejections
-                .search()
-                .where(filter.openRejections())
-                .between(null, job.createdAt())
-                .read(paging);
-        return Step.fromPage(page, Rejection::id, found -> {
-            List<UUID> open =
-                    openRejections.dismiss(found.stream().map(Rejection::id).toList());
-            int dismissed = open.size();
-            if (dismissed > 0) {
-                UUID entry =
-                        audit.add(job.operator(), "dismiss", "/rejections", job.reason(), dismissed + " dismissed");
-                auditItems.add(entry, Replayer.paths(open));
-            }
-            return Collections.nCopies(dismissed, DISMISSED);
-        });
+        return Step.fromPage(search(job, filter).read(paging), Rejection::id, found -> dismiss(job, found));
+    }
+
+    Search<Rejection> search(Job job, RejectionFilter filter) {
+        return rejections.search().where(filter.openRejections()).between(null, job.createdAt());
+    }
+
+    /** Returns a job's results. */
+    List<String> dismiss(Job job, List<Rejection> found) {
+        List<UUID> open =
+                openRejections.dismiss(found.stream().map(Rejection::id).toList());
+        if (!open.isEmpty()) {
+            UUID entry = audit.add(job.operator(), "dismiss", "/rejections", job.reason(), open.size() + " dismissed");
+            auditItems.add(entry, Replayer.paths(open));
+        }
+        return Collections.nCopies(open.size(), DISMISSED);
     }
 }

@@ -202,11 +202,14 @@ public class MissedEventService implements IncidentDetector {
                         version.consumer(), version.type(), version.since().plusSeconds(1));
     }
 
-    /** An instance that does not wait for later types reports their rejected events as missed, and would do so again. */
+    /**
+     * An instance that does not wait for later types reports their rejected events as missed, and would do so again.
+     */
     @Override
     public boolean isUndecided(IncidentKind kind, String subject) {
         return kind == IncidentKind.VERSION_MISSED
-                && rejectionQueries.findOpenCausesOfLaterTypes().stream().anyMatch(cause -> subject.equals(cause.consumer()));
+                && rejectionQueries.findOpenCausesOfLaterTypes().stream()
+                        .anyMatch(cause -> subject.equals(cause.consumer()));
     }
 
     private boolean isDismissed(GapCountTable.Key key) {

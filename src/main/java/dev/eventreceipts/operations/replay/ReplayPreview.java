@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param results the expected {@link ReplayJob#results}; empty for a selection of rejections
  * @param overtaken how many of the events would run in strict order after a later event of their key
  * @param oldest when the first of the events arrived; absent if there is none, and for a selection of rejections
- * @param warning why the replay may repeat effects; absent if no such reason is known
+ * @param warning why the replay may repeat effects, or deliver what an erasure is about to remove; absent if no such
+ *     reason is known
  */
 public record ReplayPreview(
         long total,

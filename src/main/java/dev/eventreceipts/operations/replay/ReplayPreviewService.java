@@ -10,6 +10,7 @@ import dev.eventreceipts.core.revision.SubscriptionGap;
 import dev.eventreceipts.operations.replay.EventReplayer.Item;
 import dev.eventreceipts.operations.replay.Selection.EventFilter;
 import dev.eventreceipts.operations.replay.StoredEventReader.MergedPage;
+import dev.eventreceipts.operations.retention.ErasureService;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.host.Deadline;
 import dev.eventreceipts.support.query.Paging;
@@ -45,6 +46,7 @@ class ReplayPreviewService {
     private final DatabaseClock clock;
     private final RejectionRepository rejections;
     private final DryRunService dryRuns;
+    private final ErasureService erasures;
 
     ReplayPreviewService(
             StoredEventReader eventReader,
@@ -52,7 +54,9 @@ class ReplayPreviewService {
             ContractRegistry contracts,
             DatabaseClock clock,
             RejectionRepository rejections,
-            DryRunService dryRuns) {
+            DryRunService dryRuns,
+            ErasureService erasures) {
+        this.erasures = erasures;
         this.dryRuns = dryRuns;
         this.rejections = rejections;
         this.eventReader = eventReader;
@@ -108,7 +112,8 @@ class ReplayPreviewService {
         String warning = Stream.of(
                         ReplayWarnings.ofHandlers(consumer.id(), handlers, cursor == null || gaps.isEmpty()),
                         ReplayWarnings.ofOtherVersions(consumer.id(), otherVersions),
-                        warningFor(consumer.id()))
+                        warningFor(consumer.id()),
+                        erasures.warnOfReplay())
                 .filter(Objects::nonNull)
                 .collect(Collectors.joining(" "));
         return new ReplayPreview(
@@ -134,7 +139,7 @@ class ReplayPreviewService {
             }
             isComplete = !pages.hasNext();
         }
-        return new ReplayPreview(total, isComplete, Map.of(), overtaken.get(), null, null);
+        return new ReplayPreview(total, isComplete, Map.of(), overtaken.get(), null, erasures.warnOfReplay());
     }
 
     /** See {@link ReplayWarnings#ofPredecessors}. */

@@ -49,6 +49,9 @@ public class ErasureService implements JobKind<Criterion> {
 
     private static final List<Table> TABLES = List.of(Table.values());
 
+    private static final String NOTHING_FOUND =
+            "Nothing was erased, because no such event exists, or it was erased before. Spaces and the case of letters count.";
+
     // The results that a job counts and stores. The audit log shows them too.
     private static final String EVENTS = "events erased";
     private static final String MESSAGES = "undelivered messages dismissed";
@@ -135,6 +138,13 @@ public class ErasureService implements JobKind<Criterion> {
 
     public Optional<ErasureView> find(UUID id) {
         return jobs.find(this, id).map(ErasureService::toErasure);
+    }
+
+    /** What an operator must know before a replay, which does not wait for an erasure; null if none is running. */
+    public @Nullable String warnOfReplay() {
+        return jobs.findUnfinished(this).isEmpty()
+                ? null
+                : "An erasure is running. A replay may deliver events that it has yet to reach, so wait until it has ended.";
     }
 
     /** Returns the latest fifty erasures, newest first. */
@@ -252,6 +262,7 @@ public class ErasureService implements JobKind<Criterion> {
                 job.id(),
                 job.state(),
                 job.failure(),
+                job.state() == Job.State.FINISHED && counts.equals(new Counts(0, 0, 0, 0, 0)) ? NOTHING_FOUND : null,
                 counts,
                 job.operator(),
                 Objects.requireNonNull(job.reason()),

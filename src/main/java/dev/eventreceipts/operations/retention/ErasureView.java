@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param state whether the erasure is running, or how it has ended. An erasure is never paused
  * @param failure why the erasure has failed
+ * @param detail present if the erasure has finished without finding anything
  * @param counts what has been erased so far
  * @param operator who started the erasure; {@code application} if the application's own code did
  * @param reason the reason that was given, with {@code [erased]} in place of the value that was searched for
@@ -22,6 +23,7 @@ public record ErasureView(
         UUID id,
         Job.State state,
         @Nullable String failure,
+        @Nullable String detail,
         Counts counts,
         String operator,
         String reason,

@@ -1,9 +1,5 @@
 package dev.eventreceipts.outbound.listener;
 
-import dev.eventreceipts.core.rejection.RejectionCause;
-import dev.eventreceipts.core.rejection.LaterTypePolicy;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.WebhookListener;
 import dev.eventreceipts.core.cloudevent.Fingerprint;
+import dev.eventreceipts.core.rejection.LaterTypePolicy;
+import dev.eventreceipts.core.rejection.RejectionCause;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
@@ -25,6 +23,8 @@ import org.htmlunit.html.HtmlPage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A listener bills subscriptions in strict order, and their producer begins to send {@code plan.changed.v2}. */
 @Tag("slow")
@@ -95,13 +95,24 @@ class BillingStoryIntegrationTests {
 
     static class WithEmptyMethod extends Before {
 
-        @WebhookListener(id = "billing", from = "plans", type = "plan.changed.v2", key = "subject", order = EventOrder.STRICT)
+        @WebhookListener(
+                id = "billing",
+                from = "plans",
+                type = "plan.changed.v2",
+                key = "subject",
+                order = EventOrder.STRICT)
         void ignoreCopy(ChangeV2 copy) {}
     }
 
     static class WithUnmetCondition extends Before {
 
-        @WebhookListener(id = "billing", from = "plans", type = "plan.changed.v2", key = "subject", order = EventOrder.STRICT, when = "/subscription=never")
+        @WebhookListener(
+                id = "billing",
+                from = "plans",
+                type = "plan.changed.v2",
+                key = "subject",
+                order = EventOrder.STRICT,
+                when = "/subscription=never")
         void ignoreCopy(ChangeV2 copy) {
             EFFECTS.add("a copy has run");
         }
@@ -189,11 +200,14 @@ class BillingStoryIntegrationTests {
     void answerCountsOnlyForItsProducer() {
         try (Deployment deployment = deploy(Before.class)) {
             sendBothAndRenew(deployment, "a");
-            String answer = "/incidents/%s/sends-both".formatted(awaitIncident(deployment).at("/items/0/id"));
+            String answer = "/incidents/%s/sends-both"
+                    .formatted(awaitIncident(deployment).at("/items/0/id"));
             deployment.operator().postJson(answer, "{}");
 
-            assertThat(deployment.bean(LaterTypePolicy.class).isAnswered(causeFrom("plans"))).isTrue();
-            assertThat(deployment.bean(LaterTypePolicy.class).isAnswered(causeFrom("other"))).isFalse();
+            assertThat(deployment.bean(LaterTypePolicy.class).isAnswered(causeFrom("plans")))
+                    .isTrue();
+            assertThat(deployment.bean(LaterTypePolicy.class).isAnswered(causeFrom("other")))
+                    .isFalse();
         }
     }
 

@@ -102,8 +102,10 @@ class LaterTypeIntegrationTests {
             assertThat(findIncidents()).hasSize(1);
 
             declare("strict", "", ".v2");
-            String answer = "/incidents/%s/sends-both".formatted(incident.path("id").asString());
-            assertThat(client.postJson(answer, "{\"operator\": \"ada\"}").status()).isEqualTo(400);
+            String answer =
+                    "/incidents/%s/sends-both".formatted(incident.path("id").asString());
+            assertThat(client.postJson(answer, "{\"operator\": \"ada\"}").status())
+                    .isEqualTo(400);
             assertThat(awaitIncident().path("detail").asString()).doesNotContain("sends-both");
             assertThat(replay().at("/overtaken")).isEqualTo("0");
 
@@ -136,7 +138,8 @@ class LaterTypeIntegrationTests {
             declare("strict", "");
             send(1, ".v2");
             send(2, "");
-            client.postJson("/rejections/dismiss?consumer=" + name, "{\"reason\": \"test\"}");
+            String rejection = client.get("/rejections?consumer=" + name).at("/items/0/id");
+            assertThat(Parcels.decide(client, rejection, "dismiss").status()).isEqualTo(200);
             awaitEffects("2");
 
             send(3, ".v2");
