@@ -142,6 +142,26 @@ class OrderScenarioIntegrationTests {
         });
     }
 
+    @Test
+    void retryThatWasMovedToAStrictKeyIsAwaitedAlthoughItsCheckIsMissed() {
+        run(() -> {
+            simulation.deploy(tracking, Order.NONE);
+            simulation.plan(tracking, scan(1), List.of(Answer.FAIL));
+            simulation.send(scan(1));
+            await().until(() -> simulation.cluster.jdbc.update(
+                            "update event_receipts_outbox set due_at = now() + interval '1 hour' where state = 'pending' and failures = 1")
+                    == 1);
+            simulation.deploy(tracking, Order.byTruck(STRICT));
+            simulation.rest();
+
+            // The retry is due, but the sequencer does not see its check, as if another transaction had locked it.
+            simulation.cluster.jdbc.update("update event_receipts_outbox set due_at = now() where failures = 1");
+            simulation.send(scan(2));
+
+            awaitRow(2, "confirmed");
+        });
+    }
+
     private void run(Runnable script) {
         simulation.run("the script", script);
     }
