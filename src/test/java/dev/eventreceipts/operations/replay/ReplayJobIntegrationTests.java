@@ -212,7 +212,7 @@ class ReplayJobIntegrationTests {
             String selection = "\"rejections\":" + ofThisTest();
 
             assertThat(act("/replays/preview", "{" + selection + "}").text())
-                    .isEqualTo("{\"total\":13,\"complete\":true,\"results\":{}}");
+                    .isEqualTo("{\"total\":13,\"complete\":true,\"results\":{},\"overtaken\":0}");
             String replay = start("""
                     {"operator":"ada","reason":"accepts 3 now",%s}""".formatted(selection));
             JsonNode finished = awaitState(replay, "finished");
