@@ -336,6 +336,8 @@ class HostApplicationIntegrationTests {
         await().until(() -> handlersOf(event).contains("after the commit"));
         assertThat(handlersOf(event))
                 .containsExactlyInAnyOrder("own", "joined", "audit", "audit", "before the commit", "after the commit");
+        var pool = application.getBean(HikariDataSource.class).getHikariPoolMXBean();
+        await().until(() -> pool.getActiveConnections() == 0);
     }
 
     @Test
