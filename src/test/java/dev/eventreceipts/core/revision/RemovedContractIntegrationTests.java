@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -221,6 +223,10 @@ class RemovedContractIntegrationTests {
         return RunningReceiver.start(
                 database,
                 "--event-receipts.contracts=" + directory.path(),
+                // Otherwise, the receiver would refuse each new id.
+                IntStream.range(1, 20)
+                        .mapToObj(number -> "order-mail-" + number)
+                        .collect(Collectors.joining(",", "--event-receipts.removed-listeners=", "")),
                 "--event-receipts.keep-undeclared-consumers=1h",
                 "--event-receipts.targets.mailer.idempotent=false",
                 "--event-receipts.targets.mailer.url=" + mailer.url());
