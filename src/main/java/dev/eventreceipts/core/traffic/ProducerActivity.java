@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
@@ -62,6 +63,9 @@ public class ProducerActivity implements AutoCloseable {
     private final Map<String, Requests> unauthorized = new ConcurrentHashMap<>();
     private final Map<String, Dropped> dropped = new ConcurrentHashMap<>();
 
+    // The same for tenants, by "producer/tenant". Only that of tenants with wrong signatures is passed on.
+    private final Map<String, Instant> validOfTenants = new ConcurrentHashMap<>();
+    private final Map<String, Requests> wrongOfTenants = new ConcurrentHashMap<>();
     private Instant renewAt = Instant.EPOCH;
 
     ProducerActivity(
@@ -107,6 +111,20 @@ public class ProducerActivity implements AutoCloseable {
         String producer = Objects.toString(provider, cloudEventsSender);
         unauthorized.merge(producer, Requests.one(clock.instant()), Requests::plus);
         trafficCounter.add(Measure.UNAUTHORIZED, producer, 1);
+    }
+
+    /** Notes whether a request to the URL of a tenant, whom the application knows, had a valid signature. */
+    public void recordRequestOfTenant(String provider, String tenant, boolean isValid) {
+        if (isValid) {
+            validOfTenants.put(nameOf(provider, tenant), clock.instant());
+        } else {
+            wrongOfTenants.merge(nameOf(provider, tenant), Requests.one(clock.instant()), Requests::plus);
+        }
+    }
+
+    /** The name in the producer table. The tenant is empty for the producer as a whole. */
+    public static String nameOf(String producer, String tenant) {
+        return tenant.isEmpty() ? producer : producer + "/" + tenant;
     }
 
     /**
@@ -184,17 +202,55 @@ public class ProducerActivity implements AutoCloseable {
         return database.shared().jdbc().query(select + condition, ProducerState::read, values);
     }
 
+    /** All producers, and those tenants that have had wrong signatures. */
     List<ProducerState> findAll() {
-        return select("order by name");
+        return select("where name not like '%/%' or mismatch_count > 0 order by name");
     }
 
     @Scheduled(fixedDelay = 1, timeUnit = TimeUnit.SECONDS, scheduler = Schedulers.URGENT)
     public synchronized void run() {
+        collectTenants();
         Stream.of(events, unauthorized, dropped)
                 .flatMap(noted -> noted.keySet().stream())
                 .collect(Collectors.toSet())
                 .forEach(this::write);
         renewExpectations();
+    }
+
+    /**
+     * Gives each tenant a row at its first valid request, and passes on the activity of those that have a row and wrong
+     * signatures. So strangers cannot add rows, and any number of healthy tenants costs one statement.
+     */
+    private void collectTenants() {
+        Map<String, Instant> valid = drain(validOfTenants);
+        Map<String, Requests> wrong = drain(wrongOfTenants);
+        List<String> names =
+                Stream.concat(valid.keySet().stream(), wrong.keySet().stream()).toList();
+        if (names.isEmpty()) {
+            return;
+        }
+        Map<String, ProducerState> known = select("where name = any(?)", SqlValues.array(String.class, names)).stream()
+                .collect(Collectors.toMap(ProducerState::name, state -> state));
+        List<String> added =
+                valid.keySet().stream().filter(name -> !known.containsKey(name)).toList();
+        if (!added.isEmpty()) {
+            database.runInWriteTransaction(() -> insertMissing(added));
+        }
+        wrong.keySet().removeIf(name -> !known.containsKey(name) && !valid.containsKey(name));
+        wrong.forEach((name, requests) -> unauthorized.merge(name, requests, Requests::plus));
+        valid.forEach((name, time) -> {
+            ProducerState state = known.get(name);
+            if (wrong.containsKey(name)
+                    || (state != null && state.mismatch().requests().count() > 0)) {
+                events.put(name, time);
+            }
+        });
+    }
+
+    private static <V> Map<String, V> drain(Map<String, V> noted) {
+        Map<String, V> taken = new TreeMap<>();
+        noted.keySet().forEach(name -> taken.put(name, noted.remove(name)));
+        return taken;
     }
 
     @Override
@@ -231,13 +287,19 @@ public class ProducerActivity implements AutoCloseable {
         if (!found.isEmpty()) {
             return found.getFirst();
         }
-        Object[] row = {producer, SqlValues.timestamp(clock.instant())};
+        insertMissing(List.of(producer));
+        return lock(producer);
+    }
+
+    private void insertMissing(List<String> names) {
+        var now = SqlValues.timestamp(clock.instant());
         database.shared()
                 .insertMissing(
                         "insert into event_receipts_producer (name, created_at) values (?, ?)",
                         "name",
-                        List.<@Nullable Object[]>of(row));
-        return lock(producer);
+                        names.stream()
+                                .<@Nullable Object[]>map(name -> new Object[] {name, now})
+                                .toList());
     }
 
     private void store(ProducerState state) {

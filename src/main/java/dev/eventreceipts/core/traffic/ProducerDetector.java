@@ -59,7 +59,7 @@ class ProducerDetector implements IncidentDetector {
         for (ProducerState state : all) {
             Optional<Producer> producer = producers.find(state.name());
             if (state.hasSecretIncident()) {
-                findings.add(describeWrongSecret(state));
+                findings.add(state.name().contains("/") ? describeTenant(state) : describeWrongSecret(state));
             }
             if (state.gap().requests().count() > 0) {
                 findings.add(describeGap(state.name(), state.gap()));
@@ -107,6 +107,24 @@ class ProducerDetector implements IncidentDetector {
                 wrong.count(),
                 wrong.first(),
                 state.isSecretWrong());
+    }
+
+    /** A tenant's wrong secret stays a warning, because the events of the other tenants still arrive. */
+    private static Finding describeTenant(ProducerState state) {
+        String[] producerAndTenant = state.name().split("/", 2);
+        Requests wrong = state.mismatch().requests();
+        String repair = state.isSecretWrong()
+                ? "Its requests have a wrong signature, so their events are not stored. Let TenantSecrets return its current secret."
+                : "Valid requests arrive again.";
+        return new Finding(
+                IncidentKind.SECRET_MISMATCH,
+                producerAndTenant[0],
+                producerAndTenant[1],
+                "A wrong secret has blocked events from the tenant " + state.name(),
+                "%s Redeliver the tenant's events since %s, and then dismiss this incident."
+                        .formatted(repair, Finding.format(wrong.first().minus(MARGIN))),
+                wrong.count(),
+                wrong.first());
     }
 
     /**

@@ -242,28 +242,40 @@ public class ProducerAuthentication {
      * @param secrets the result of {@link #findSecrets}
      * @throws ProblemException with 401 unless the request has each credential that is configured for the provider
      */
-    void verifyWebhook(Provider provider, List<String> secrets, HttpServletRequest request, IncomingWebhook webhook) {
+    void verifyWebhook(
+            Provider provider,
+            @Nullable String tenant,
+            List<String> secrets,
+            HttpServletRequest request,
+            IncomingWebhook webhook) {
         boolean isSigned = provider.definition().signature() != null;
         boolean needsToken = provider.access().needsToken() || !isSigned;
         if (needsToken && tokenOwnerOf(request, List.of(provider)) == null) {
             throw unauthorized(request, "no-credentials", "Send the token of " + provider.name() + ".");
         }
         if (isSigned) {
-            verifySignature(provider, secrets, request, webhook);
+            verifySignature(provider, tenant, secrets, request, webhook);
         }
     }
 
     private void verifySignature(
-            Provider provider, List<String> secrets, HttpServletRequest request, IncomingWebhook webhook) {
+            Provider provider,
+            @Nullable String tenant,
+            List<String> secrets,
+            HttpServletRequest request,
+            IncomingWebhook webhook) {
         Failure failure = provider.definition().verifier().verify(webhook, secrets, clock.instant());
+        // Notes the failure as a sign of a wrong secret, unless the request has no signature or is for an unknown
+        // tenant. Such a request does not come from the provider.
+        boolean hasSignature = failure == null || !failure.reason().equals("no-credentials");
+        boolean mayBeFromProvider = hasSignature && !(provider.hasTenants() && secrets.isEmpty());
+        if (mayBeFromProvider && tenant != null) {
+            activity.recordRequestOfTenant(provider.name(), tenant, /* isValid= */ failure == null);
+        }
         if (failure == null) {
             return;
         }
-        // Notes the failure as a sign of a wrong secret, unless the request has no signature or is for an unknown
-        // tenant. Such a request does not come from the provider.
-        boolean hasSignature = !failure.reason().equals("no-credentials");
-        boolean isUnknownTenant = provider.hasTenants() && secrets.isEmpty();
-        if (hasSignature && !isUnknownTenant) {
+        if (mayBeFromProvider) {
             recordWrongCredentials(request, provider.name());
         }
         throw unauthorized(request, failure.reason(), "Webhook of " + provider.name() + ": " + failure.detail());

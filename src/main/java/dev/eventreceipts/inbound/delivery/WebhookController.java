@@ -143,7 +143,7 @@ class WebhookController {
             if (handshake != null) { // A handshake may be unauthenticated, so it gets no memory for processing.
                 return handshake;
             }
-            authentication.verifyWebhook(endpoint.provider(), endpoint.secrets(), request, webhook);
+            authentication.verifyWebhook(endpoint.provider(), endpoint.tenant(), endpoint.secrets(), request, webhook);
             ProblemType.NOT_FOUND.throwIf(!request.getMethod().equals("POST"), "Send webhooks with POST.");
             try {
                 body.admit();

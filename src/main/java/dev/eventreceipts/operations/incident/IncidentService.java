@@ -196,7 +196,7 @@ public class IncidentService {
             return (shownCount == null || shownCount == incident.count())
                     && missed.dismiss(incident.subject(), incident.cause());
         }
-        return activity.findGaps(incident.subject()).stream()
+        return activity.findGaps(ProducerActivity.nameOf(incident.subject(), incident.cause())).stream()
                 .filter(gap -> gap.kind() == incident.kind())
                 .filter(gap -> shownCount == null || gap.deliveries() == shownCount)
                 .findFirst()

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.core.traffic.Traffic;
 import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import java.util.ArrayList;
@@ -15,6 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.jdbc.core.JdbcTemplate;
+import tools.jackson.databind.JsonNode;
 
 /** Webhooks of producers that have a secret for each tenant. */
 @Tag("slow")
@@ -87,6 +90,47 @@ class WebhookTenantIntegrationTests extends AbstractWebhookIntegrationTests {
                         + incident.path("detail").asString())
                 .anyMatch(text -> text.contains("schema version (not shown) from accounts"))
                 .noneMatch(text -> text.contains("pay.example"));
+    }
+
+    @Test
+    void wrongSecretOfATenantWhoHasHadAValidRequestIsAWarningUntilItIsDismissed() throws Exception {
+        String body = subscription("2025-02-24.acacia", "{}");
+        stripe("accounts/a-rotated", "secret-of-a-rotated", body);
+        stripe("accounts/a-attacked", "secret-of-a-attacked", body);
+        running.bean(ProducerActivity.class).run();
+
+        for (int request = 0; request < 3; request++) {
+            for (String tenant : List.of("a-rotated", "a-attacked", "a-never-valid")) {
+                assertThat(stripe("accounts/" + tenant, "another", body).status())
+                        .isEqualTo(401);
+            }
+        }
+        stripe("accounts/a-attacked", "secret-of-a-attacked", body);
+        running.bean(ProducerActivity.class).run();
+        running.bean(JdbcTemplate.class)
+                .update("update event_receipts_producer set failure_from = failure_from - interval '1' minute");
+
+        await().untilAsserted(() -> assertThat(findSecretIncidents())
+                .map(each -> each.path("severity").asString() + ": "
+                        + each.path("title").asString())
+                .containsExactly("warning: A wrong secret has blocked events from the tenant accounts/a-rotated"));
+        stripe("accounts/a-rotated", "secret-of-a-rotated", body);
+        await().until(() ->
+                findSecretIncidents().getFirst().path("detail").asString().startsWith("Valid requests"));
+
+        String incident =
+                "/incidents/" + findSecretIncidents().getFirst().path("id").asString();
+        assertThat(ada.postJson(incident + "/dismiss", """
+                {"reason": "redelivered"}""").status()).isEqualTo(200);
+        await().until(() -> findSecretIncidents().isEmpty());
+    }
+
+    private static List<JsonNode> findSecretIncidents() {
+        return ada.get("/incidents")
+                .items()
+                .valueStream()
+                .filter(incident -> incident.path("kind").asString().equals("secret-mismatch"))
+                .toList();
     }
 
     @Test

@@ -1,0 +1,1 @@
+-- H2 has no partial indexes, and is not meant for many tenants.
