@@ -172,9 +172,11 @@ class MessageController {
     /**
      * @param changed how many messages the request itself has changed
      * @param withoutData how many it could not resend, because retention or an erasure has removed their data
+     * @param rejected how many of the resent ones the active result version rejects. Their targets get the stored
+     *     values, and a listener fails
      */
     @Schema(name = "BulkDecisionResult")
-    record Changed(long changed, long withoutData) {}
+    record Changed(long changed, long withoutData, long rejected) {}
 
     @Retention(RetentionPolicy.RUNTIME)
     @ApiResponse(responseCode = "200", description = "All matching messages are changed")
@@ -236,7 +238,10 @@ class MessageController {
         }
         Job job = decisions.decideAll(filter, toCommand(decision, outcomes, request));
         return ResponseEntity.status(job.hasEnded() ? HttpStatus.OK : HttpStatus.ACCEPTED)
-                .body(new Changed(job.count(DecisionService.CHANGED), job.count(DecisionService.WITHOUT_DATA)));
+                .body(new Changed(
+                        job.count(DecisionService.CHANGED),
+                        job.count(DecisionService.WITHOUT_DATA),
+                        job.count(DecisionService.REJECTED)));
     }
 
     /** A mistyped id would silently match nothing. A former consumer is known as long as it has messages. */

@@ -170,6 +170,21 @@ public record AttemptResult(
                 outcome, availability, summary, status, answer, retryAfter, backoff, isAbandoned, other);
     }
 
+    /** Returns a copy which says that the target got the values of a former result version. */
+    public AttemptResult withValuesOf(int resultVersion) {
+        String text = summary + ", with the values of result version " + resultVersion;
+        return new AttemptResult(
+                outcome,
+                availability,
+                text,
+                status,
+                answer,
+                retryAfter,
+                backoff,
+                isAbandoned,
+                ResultCode.FORMER_VALUES);
+    }
+
     public AttemptResult withOutcome(Outcome other) {
         return new AttemptResult(other, availability, summary, status, answer, retryAfter, backoff, isAbandoned, code);
     }

@@ -20,6 +20,8 @@ public enum ResultCode {
     LOST("lost"),
     /** The listener's Java record no longer accepts the event. */
     UNFIT("unfit"),
+    /** The active result version rejects the event, so the target got the values that its receipt stores. */
+    FORMER_VALUES("former-values"),
     /** An erasure has dismissed the message. */
     ERASED("erased");
 

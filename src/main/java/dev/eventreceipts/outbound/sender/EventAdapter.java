@@ -4,9 +4,9 @@ import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.AdaptedData;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Contracts;
-import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.ReceiptView;
 import dev.eventreceipts.core.ledger.StoredReceipt;
+import dev.eventreceipts.outbound.outbox.AttemptResult;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.sender.TargetProperties.Body;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
@@ -14,6 +14,7 @@ import dev.eventreceipts.support.host.HeapBudget;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Adapts a message's event to its consumer's contract, for the senders to URLs, topics and handlers. */
 final class EventAdapter {
@@ -56,20 +57,28 @@ final class EventAdapter {
      * values that this contract reads, unless it no longer accepts the event.
      */
     static ReceiptView receiptFor(OutboxMessage message, Contracts contracts) {
-        StoredReceipt receipt = message.receipt();
-        return contracts
-                .find(message.consumer())
-                .filter(active -> active.resultVersion() != receipt.resultVersion() && !receipt.lacksData())
-                .map(active -> takeTurn(message, () -> readAgain(receipt, active)))
-                .orElseGet(receipt::view);
+        ReceiptView stored = message.receipt().view();
+        return message.hasFormerResult(contracts)
+                ? takeTurn(
+                        message,
+                        () -> message.readAgain(contracts)
+                                .map(stored::withValuesOf)
+                                .orElse(stored))
+                : stored;
     }
 
-    private static ReceiptView readAgain(StoredReceipt receipt, ConsumerContract contract) {
-        ValidEvent event = receipt.event().toValidEvent();
-        return !contract.mistakesVersion(event, receipt.schemaVersion())
-                        && contract.verdictWithoutConditions(event) instanceof Verdict.Accepted now
-                ? receipt.view().withValuesOf(now)
-                : receipt.view();
+    /**
+     * Returns what to apply to the result of an attempt, so that it says if the target gets the values of a former
+     * result version. Call it before the attempt, because it may throw.
+     */
+    static UnaryOperator<AttemptResult> noteFormerValues(
+            TargetSettings target, OutboxMessage message, Contracts contracts) {
+        boolean getsFormerValues = target.send() != Body.ORIGINAL
+                && message.hasFormerResult(contracts)
+                && takeTurn(message, () -> message.isRejectedByResultVersion(contracts));
+        return result -> getsFormerValues && result.isConfirmed()
+                ? result.withValuesOf(message.receipt().resultVersion())
+                : result;
     }
 
     /**

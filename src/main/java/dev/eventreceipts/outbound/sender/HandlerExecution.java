@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.sender;
 
+import dev.eventreceipts.outbound.outbox.AttemptResult;
 import dev.eventreceipts.outbound.outbox.MessageBatch;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Instant;
@@ -30,7 +31,7 @@ abstract class HandlerExecution {
     }
 
     /** Calls the handler for a batch, on the thread from {@link #startThread}. */
-    abstract void run(Handler.Call call, MessageBatch batch, Instant startedAt);
+    abstract void run(Handler.Call call, MessageBatch batch, AttemptResult success, Instant startedAt);
 
     /** Whether the handler's work has taken effect, even if a callback hangs or throws afterwards. */
     abstract boolean hasSucceeded();

@@ -149,7 +149,11 @@ final class HandlerSender implements Sender {
             List<Handler.Input> inputs = batch.items().stream()
                     .map(item -> toInput(item.message(), active))
                     .toList();
-            return runWithTimeout(batch, inputs.getFirst(), handler.prepare(inputs));
+            AttemptResult success = handler.readsValuesItself()
+                    ? mode.success()
+                    : EventAdapter.noteFormerValues(target, batch.single().message(), active)
+                            .apply(mode.success());
+            return runWithTimeout(batch, inputs.getFirst(), handler.prepare(inputs), success);
         } catch (NonRetryableEventException e) {
             // Only prepare throws this directly. The handler's own exceptions arrive in an ExecutionException.
             return logPermanentFailure(failures.unfit(e), batch, e);
@@ -192,28 +196,29 @@ final class HandlerSender implements Sender {
      *
      * @param first the event for the interceptor. If there is an interceptor, a batch has no other
      */
-    private AttemptResult runWithTimeout(MessageBatch batch, Handler.Input first, Handler.Call call)
+    private AttemptResult runWithTimeout(
+            MessageBatch batch, Handler.Input first, Handler.Call call, AttemptResult success)
             throws InterruptedException, ExecutionException {
         HandlerExecution execution = executions.get();
         Instant startedAt = Instant.now();
-        Runnable work = () -> execution.run(call, batch, startedAt);
+        Runnable work = () -> execution.run(call, batch, success, startedAt);
         Runnable intercepted = () -> intercept(batch, first, work);
         Future<?> result = execution.startThread(() -> batch.run(intercepted));
         try {
             result.get(target.timeout().plus(ABORT_DELAY).toMillis(), TimeUnit.MILLISECONDS);
-            return mode.success();
+            return success;
         } catch (ExecutionException e) {
             if (!execution.hasSucceeded()) {
                 throw e;
             }
             logFailureAfterCommit(batch, e);
-            return mode.success();
+            return success;
         } catch (TimeoutException _) {
-            return abort(execution, batch);
+            return abort(execution, batch, success);
         }
     }
 
-    private AttemptResult abort(HandlerExecution execution, MessageBatch batch) {
+    private AttemptResult abort(HandlerExecution execution, MessageBatch batch, AttemptResult success) {
         Throwable location = new TimeoutException("The handler was here at its timeout");
         location.setStackTrace(execution.stackTrace());
         execution.abort();
@@ -222,7 +227,7 @@ final class HandlerSender implements Sender {
         hanging.add(execution, batch.items().getFirst().message().consumer(), cause);
         if (execution.hasSucceeded()) {
             logTimeoutAfterCommit(batch, location);
-            return mode.success();
+            return success;
         }
         logTimeout(batch, cause, location);
         return failures.timedOut(batch, location);

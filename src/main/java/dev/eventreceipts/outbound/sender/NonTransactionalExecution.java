@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.sender;
 
+import dev.eventreceipts.outbound.outbox.AttemptResult;
 import dev.eventreceipts.outbound.outbox.MessageBatch;
 import java.time.Instant;
 
@@ -17,7 +18,7 @@ final class NonTransactionalExecution extends HandlerExecution {
     }
 
     @Override
-    void run(Handler.Call call, MessageBatch batch, Instant startedAt) {
+    void run(Handler.Call call, MessageBatch batch, AttemptResult success, Instant startedAt) {
         hasBegun = true;
         callHandler(call);
         requireNotAborted("The handler has returned after its timeout");

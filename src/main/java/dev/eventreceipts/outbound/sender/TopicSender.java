@@ -4,6 +4,7 @@ import dev.eventreceipts.core.cloudevent.CloudEventWriter;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.trace.EventSpan;
@@ -95,10 +96,13 @@ final class TopicSender implements Sender {
     public AttemptResult send(MessageBatch batch) throws InterruptedException {
         OutboxMessage message = batch.single().message();
         EventSpan span = batch.single().span();
+        Contracts active = contracts.freshIfAvailable();
+        AttemptResult success =
+                EventAdapter.noteFormerValues(target, message, active).apply(AttemptResult.confirmed("stored"));
         var record = EventAdapter.write(
                 target,
                 message,
-                contracts.freshIfAvailable(),
+                active,
                 event -> toRecord(Objects.requireNonNull(target.topic()), recordKeyOf(message, event), event));
         span.handOver("send", Kind.PRODUCER)
                 .forEach((name, value) -> record.headers().add(name, utf8(value)));
@@ -112,7 +116,7 @@ final class TopicSender implements Sender {
             // The factory returns one shared producer. It is not created at startup,
             // because that fails while no broker's name resolves.
             producers.createProducer().send(record).get(target.timeout().toMillis(), TimeUnit.MILLISECONDS);
-            return AttemptResult.confirmed("stored");
+            return success;
         } catch (TimeoutException _) {
             return AttemptResult.unanswered("No answer within " + target.timeoutAsText());
         } catch (ExecutionException e) {

@@ -9,6 +9,7 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.fixtures.EventBuilder;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
+import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
@@ -52,12 +53,18 @@ class ResendIntegrationTests {
             awaitEffects(client, "70 in 1");
 
             declare(2, "/amount", 100);
-            resend(receiver, 1);
+            assertThat(resend(receiver, 1))
+                    .map(result -> result.at("/rejected"))
+                    .containsExactly("0", "0");
             awaitEffects(client, "700 in 2");
+            assertThat(findLastCodes(client)).containsExactly("", "");
 
             declare(3, "/total", 100);
-            resend(receiver, 2);
+            assertThat(resend(receiver, 2))
+                    .map(result -> result.at("/rejected"))
+                    .containsExactly("1", "1");
             awaitEffects(client, "70 in 1");
+            assertThat(findLastCodes(client)).containsExactly("former-values", "former-values");
 
             assertThat(client.get("/receipts").items())
                     .extracting(receipt -> receipt.at("/projection/cents").asInt())
@@ -75,15 +82,21 @@ class ResendIntegrationTests {
                 deliver-to: %1$s""".formatted(target, resultVersion, pointer, factor)));
     }
 
-    private static void resend(RunningReceiver receiver, int resultVersion) {
+    private static List<Response> resend(RunningReceiver receiver, int resultVersion) {
         ContractDirectory.reload(receiver.bean(ContractRegistry.class));
-        TARGETS.forEach(target -> assertThat(receiver.client()
-                        .postJson(
-                                "/messages/resend?consumer=to-%s&resultVersion=%s".formatted(target, resultVersion),
-                                """
-                {"reason": "wrong factor", "processAgain": true}""")
-                        .status())
-                .isEqualTo(200));
+        return TARGETS.stream()
+                .map(target -> "/messages/resend?consumer=to-%s&resultVersion=%s".formatted(target, resultVersion))
+                .map(path -> receiver.client().postJson(path, """
+                        {"reason": "wrong factor", "processAgain": true}"""))
+                .toList();
+    }
+
+    private static List<String> findLastCodes(ReceiverClient client) {
+        return client.get("/messages?outcome=delivered")
+                .items()
+                .valueStream()
+                .map(message -> message.at("/history/0/code").asString(""))
+                .toList();
     }
 
     private void awaitEffects(ReceiverClient client, String expected) {
