@@ -44,7 +44,7 @@ final class Cluster implements AutoCloseable {
     private static final String DELAY = """
             create table delays (kind varchar);
             create function delay() returns trigger language plpgsql as $$
-            declare deadline timestamptz := clock_timestamp() + interval '1.5 seconds';
+            declare deadline timestamptz := transaction_timestamp() + interval '1.5 seconds';
             begin
                 while clock_timestamp() < deadline and exists (select from delays where kind = tg_argv[0]) loop
                     exit when not pg_try_advisory_xact_lock(185);
