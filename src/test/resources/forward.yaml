@@ -9,6 +9,12 @@ event-receipts:
     accounts: { webhook: stripe, tenants: true, forward-to: "${service}/accounts/{tenant}" }
     once: { webhook: stripe, secrets: [made-up-secret], forward-to: "${service}/once" }
     hubspot: { secrets: [made-up-secret], url: "https://hooks.example/webhooks/hubspot", forward-to: "${service}/hubspot" }
+    gitlab: { secrets: [made-up-secret], forward-to: "${service}/gitlab" }
+    pushes:
+      webhook: { id: "{?uuid}", type: push, signature: { header: X-Signature, content: "{X-Attempt}.{body}" } }
+      secrets: [made-up-secret]
+      forward-to: "${service}/pushes"
+    shopify: { secrets: [made-up-secret] }
     zoom: { secrets: [made-up-secret] }
     bearer:
       webhook: { id: "{/id}", type: a, signature: { header: Authorization, value: "Bearer {secret}" } }
@@ -19,6 +25,7 @@ event-receipts:
       secrets: ["ada:8HqZ3vLm0w"]
       forward-to: "${service}/basic"
   targets:
+    notes: { url: "${service}/notes", idempotent: true }
     forward-github: { timeout: 30s }
     forward-once:
       idempotent: false

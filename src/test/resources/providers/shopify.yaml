@@ -24,6 +24,7 @@ examples:
         subject: "1001"
         schemaVersion: "2026-10"
         shop: made-up.myshopify.com
+        eventid: "00000000-0000-4000-8000-000000000002"
   - evidence: accepted by npm package @shopify/shopify-api 13.1.0
     secret: made-up-secret-for-shopify
     now: 1767225600
@@ -46,6 +47,7 @@ examples:
         subject: gid://shopify/Product/1001
         schemaVersion: unstable
         shop: made-up.myshopify.com
+        eventid: "00000000-0000-4000-8000-000000000004"
 cases:
   - name: an inventory level keeps its subject when it is disconnected
     requests:

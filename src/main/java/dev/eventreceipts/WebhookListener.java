@@ -214,7 +214,8 @@ public @interface WebhookListener {
      * time. Cannot be combined with {@link EventOrder#STRICT} or {@link EventOrder#ONCE}. Declare a numeric timestamp
      * as a {@code long}, because any type but an integer fails startup.
      *
-     * @return the name of an integer component of the record; empty to order by time
+     * @return the name of an integer component of the record, or {@code sequence} for that CloudEvents extension; empty
+     *     to order by time
      */
     String orderBy() default "";
 

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** Turns the attempts of a message into steps of its event's timeline. Equal failures in a row become one step. */
@@ -29,7 +30,9 @@ final class AttemptTimeline {
             isRepaired |= newest.delivered();
             Instant at = Collections.max(List.of(newest.at(), recordedAt));
             String millis = newest.millis() == null ? "" : String.format(Locale.US, " (%,d ms)", newest.millis());
-            String text = "%s: %s%s".formatted(message.consumer(), newest.result(), millis);
+            boolean namesTarget = newest.target() != null && message.mayHaveArrived();
+            String target = namesTarget ? ", at the target " + newest.target() : "";
+            String text = "%s%s: %s%s".formatted(message.consumer(), target, newest.result(), millis);
             String firstLine =
                     Failures.toOneLine(newest.answer().lines().findFirst().orElse(""));
             String note = firstLine.isEmpty() ? null : firstLine;
@@ -66,7 +69,10 @@ final class AttemptTimeline {
      * truncated response equals every response with the same beginning.
      */
     private static boolean areEqualFailures(PastAttempt newer, PastAttempt older) {
-        if (newer.delivered() || older.delivered() || !newer.result().equals(older.result())) {
+        if (newer.delivered()
+                || older.delivered()
+                || !newer.result().equals(older.result())
+                || !Objects.equals(newer.target(), older.target())) {
             return false;
         }
         String first = withoutNumbers(newer.answer());

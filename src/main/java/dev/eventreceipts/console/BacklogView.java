@@ -69,12 +69,12 @@ record BacklogView(Backlog backlog, Instant seenAt) {
         return backlog.missingTarget() == null;
     }
 
-    /** Whether events are pending, and nothing holds them back. */
+    /** Whether events are pending that nothing holds back. */
     boolean isSendingNow() {
-        return isSending()
-                && backlog.counts().pending().value() > 0
-                && !backlog.circuitBreakerOpen()
-                && backlog.blockedKeys().isEmpty();
+        long blocked = backlog.blockedKeys().stream()
+                .mapToLong(key -> key.pending().value())
+                .sum();
+        return isSending() && backlog.counts().pending().value() > blocked && !backlog.circuitBreakerOpen();
     }
 
     private boolean isSending() {

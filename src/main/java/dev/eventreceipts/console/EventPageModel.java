@@ -208,7 +208,7 @@ record EventPageModel(
      * @param payload as HTML; empty if there is none, or it has been removed
      * @param event null if the input is not one valid event
      * @param downloadId the receipt by which the event can be downloaded; null if it cannot
-     * @param resource the receipt or the rejection in the REST API, if it has a CloudEvent that can be sent again
+     * @param resource the receipt or the rejection in the REST API, if its event can be sent again
      * @param fitsOneFile whether a file for curl can certainly carry the body
      * @param position null unless the input is a rejected Kafka record
      */

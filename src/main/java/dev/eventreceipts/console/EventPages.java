@@ -13,6 +13,7 @@ import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.query.Position;
 import dev.eventreceipts.support.web.ConcurrencyLimit;
+import dev.eventreceipts.support.web.ProblemType;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -84,6 +85,10 @@ class EventPages {
         ReceiptFilter filter = eventSearch.strip(entered, enteredDetails.overriddenBy(entered));
         ConsoleFilter details = enteredDetails.overriddenBy(filter);
         ReceiptFilter inPeriod = eventSearch.resolveProducer(filter.withinLast(period, clock.instant()));
+        Instant start = inPeriod.from();
+        ProblemType.INVALID_PARAMETER.throwIf(
+                period != null && start != null && filter.to() != null && !start.isBefore(filter.to()),
+                "“Period” counts back from now, so it begins after “Until”. Go back, and choose the period “custom”, or clear “Until”.");
         var listing = new Listing<>(COLUMNS, page -> eventSearch.find(inPeriod, details, page));
         int before = Objects.requireNonNullElse(shown, 0);
         int missing = paging.size() - Math.floorMod(before, paging.size());

@@ -11,12 +11,15 @@ import dev.eventreceipts.fixtures.ReceiverClient.Response;
 import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.fixtures.WebServer;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.htmlunit.WebClient;
+import org.htmlunit.html.DomNode;
 import org.htmlunit.html.HtmlButton;
 import org.htmlunit.html.HtmlInput;
 import org.htmlunit.html.HtmlPage;
@@ -104,7 +107,7 @@ class SafeDecisionIntegrationTests {
         declare("many", "many", "");
         reload();
         client.postJson("/consumers/many/pause", "{\"reason\": \"test\"}");
-        send("many", 1_010, _ -> "\"n\": 1");
+        send("many", 1_015, _ -> "\"n\": 1");
         JdbcTemplate jdbc = receiver.bean(JdbcTemplate.class);
         jdbc.update("""
                 update event_receipts_event set data_removed = true, data = null where type = 'many' and event_id like 'many-100_'""");
@@ -120,10 +123,70 @@ class SafeDecisionIntegrationTests {
         HtmlPage confirmation =
                 version.getEnclosingForm().<HtmlButton>querySelector("button").click();
 
-        assertThat(confirmation.querySelector("h1").getTextContent()).isEqualTo("Resend 1,000 events?");
+        assertThat(confirmation.querySelector("h1").getTextContent()).isEqualTo("Resend 1,005 events?");
+        assertThat(confirmation.querySelectorAll("td.number"))
+                .map(DomNode::getTextContent)
+                .containsExactly("1,000", "5");
         String list = "/messages?consumer=many&outcome=delivered&limit=20&hasData=";
         assertThat(client.get(list + "false").items()).hasSize(10);
         assertThat(client.get(list + "true").text()).contains("many-999").doesNotContain("many-100");
+    }
+
+    @Test
+    void periodThatBeginsAfterItsEndIsRefused() {
+        Response page =
+                client.get("/console/events?period=1h&to=" + Instant.now().minus(Duration.ofDays(1)));
+
+        assertThat(page.status()).isEqualTo(400);
+        assertThat(page.text()).contains("counts back from now");
+    }
+
+    @Test
+    void repairedRejectionsHaveTitlesOfTheirOwnAndAskForNoRepair() throws IOException {
+        declare("mended", "mended", "reads: [{ field: net, type: integer }, { field: tax, type: integer }],");
+        reload();
+        send("mended", 2, number -> number == 0 ? "\"net\": 1" : "\"tax\": 1");
+        declare("mended", "mended", "");
+        reload();
+
+        await().untilAsserted(() -> assertThat(client.get("/incidents").body().findValuesAsString("title"))
+                .contains(
+                        "Events that mended has rejected wait for a replay (missing-data-net on arrival)",
+                        "Events that mended has rejected wait for a replay (missing-data-tax on arrival)"));
+        assertThat(open(client.get("/rejections?consumer=mended").at("/items/0/href"))
+                        .asNormalizedText())
+                .contains("This cause is gone")
+                .doesNotContain("once the cause is fixed");
+    }
+
+    @Test
+    void linkToTheTextOfAContractUnfoldsIt() throws IOException {
+        assertThat(open("/consumer?id=first&yaml=true").querySelectorAll("details[open] > #yaml"))
+                .hasSize(1);
+    }
+
+    @Test
+    void pageIsRefreshedSoonWhileEventsArePendingBesideABlockedKey() throws IOException {
+        declare(
+                "blocked",
+                "blocked",
+                "reads: [{ field: k, type: integer }, { field: n, type: integer }], order: { key: k, mode: strict },");
+        reload();
+        client.postJson("/consumers/blocked/pause", "{}");
+        send(
+                "blocked",
+                3,
+                number -> List.of("\"k\": 1", "\"k\": 1, \"n\": 1", "\"k\": 2, \"n\": 1")
+                        .get(number));
+        receiver.bean(JdbcTemplate.class).update("""
+                update event_receipts_outbox set state = 'pending', head_of = ordering_key, check_at = null, due_at = now() + interval '1 hour'
+                where consumer = 'blocked' and place = 2""");
+
+        client.postJson("/consumers/blocked/resume", "{}");
+
+        await().until(() -> open("/consumer?id=blocked").asNormalizedText().contains("is blocked by"));
+        assertThat(open("/consumer?id=blocked").getElementById("backlog").getAttribute("hx-trigger"))
+                .isEqualTo("every 3s");
     }
 
     @Test
@@ -193,6 +256,6 @@ class SafeDecisionIntegrationTests {
                 .collect(Collectors.joining(",", "[", "]"));
         assertThat(client.post("/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch)
                         .status())
-                .isIn(200, 422);
+                .isIn(200, 207, 422);
     }
 }

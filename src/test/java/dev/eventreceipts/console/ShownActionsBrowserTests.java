@@ -346,7 +346,7 @@ class ShownActionsBrowserTests {
         find("[name=reason]").sendKeys("a test");
         button("Dismiss selected").click();
 
-        awaitText("main", "applied to 0 events", "had changed since your page was shown");
+        awaitText("main", "Nothing was changed", "had changed since your page was shown");
     }
 
     @Test

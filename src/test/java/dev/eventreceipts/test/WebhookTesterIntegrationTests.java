@@ -220,6 +220,16 @@ class WebhookTesterIntegrationTests {
     }
 
     @Test
+    void downloadOfAWebhookIsSentAsThatWebhook() {
+        String download = """
+                {"specversion": "1.0", "id": "evt_%s", "source": "urn:webhook:stripe-live", "type": "invoice.paid", "data": %s}""";
+
+        assertThat(webhooks.send("stripe", download.formatted(id, invoicePaid("cus_1", "4900"))))
+                .isDeliveredTo("book");
+        assertThat(effects()).containsExactly(id);
+    }
+
+    @Test
     void recordReadsAThinEvent() {
         String json = """
                 {"id": "evt_%1$s", "object": "v2.core.event", "type": "v1.billing.meter.no_meter_found",

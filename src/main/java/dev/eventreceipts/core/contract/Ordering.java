@@ -29,7 +29,8 @@ import tools.jackson.databind.JsonNode;
  *
  * @param key the parts of the key. Each is a field that the consumer reads; or else {@code subject}, or the name of an
  *     extension
- * @param by an integer field by which events are sorted instead of by their time; absent if there is none
+ * @param by an integer field, or the extension {@code sequence}, by which events are sorted instead of by their time;
+ *     absent if there is none
  * @param scope {@code all} if the key spans all sources; absent if each source has its own keys
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -53,6 +54,12 @@ public record Ordering(
             return name().toLowerCase(Locale.ROOT);
         }
     }
+
+    /** The CloudEvents extension that numbers the events of a source. */
+    private static final String SEQUENCE = "sequence";
+
+    /** Matches a sequence that fits an unsigned {@code long}. Senders may pad it with zeros. */
+    private static final Pattern DIGITS = Pattern.compile("0*+\\d{0,19}");
 
     private static final Pattern ATTRIBUTE_NAME = Pattern.compile("[a-z0-9]+");
     private static final Set<Field.Type> NEVER_A_KEY = Set.of(Field.Type.BOOLEAN, Field.Type.OBJECT, Field.Type.ARRAY);
@@ -143,9 +150,9 @@ public record Ordering(
                 "must be subject, the name of an extension, or one of the fields that the consumer reads: " + names
                         + ". For a nested value, add such a field with its pointer (in a record, a component with @At)");
         ContractChecks.require(
-                by == null || names.contains(by),
+                by == null || names.contains(by) || by.equals(SEQUENCE),
                 "/order/by",
-                "must be one of the fields that the consumer reads: " + names);
+                "must be the extension sequence, or one of the fields that the consumer reads: " + names);
         for (Field field : part.reads()) {
             if (field.name().equals("subject") && key.contains("subject")) {
                 throw new InvalidContractException("/order/key", describeAmbiguousSubject(part, field));
@@ -230,7 +237,19 @@ public record Ordering(
         if (by == null) {
             return new Key(this, value, null);
         }
-        Found count = Objects.requireNonNull(fields.get(by));
+        Found count = fields.get(by);
+        if (count == null) {
+            String sequence = Objects.toString(event.attribute(SEQUENCE), "");
+            if (!sequence.isEmpty() && DIGITS.matcher(sequence).matches() && Long.parseUnsignedLong(sequence) >= 0) {
+                return new Key(this, value, Long.parseLong(sequence));
+            }
+            String detail = "%s orders by the extension sequence, which must have only digits, and be below 2^63.";
+            violations.add(new Violation(
+                    sequence.isEmpty() ? Reason.MISSING_KEY : Reason.INVALID_DATA_FIELD,
+                    SEQUENCE,
+                    detail.formatted(consumer)));
+            return null;
+        }
         if (!count.value().isNumber() || !count.value().canConvertToLong()) {
             violations.add(reject(consumer, by, count, "an integer"));
             return null;

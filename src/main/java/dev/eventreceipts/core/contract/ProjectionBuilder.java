@@ -186,7 +186,8 @@ final class ProjectionBuilder {
             hint = ", but " + DataForm.describe(given);
         }
         if (given.isNull() && couldBeNullable(field)) {
-            hint += ". " + Binding.NULL_ADVICE;
+            hint += ". "
+                    + (part.binding() == null ? "To accept null, give the field default: null" : Binding.NULL_ADVICE);
         }
         reject(Reason.INVALID_DATA_FIELD, field, pointer, "must be " + expectation + hint + adviseOn(field, given));
     }
@@ -195,12 +196,12 @@ final class ProjectionBuilder {
         return part.binding() == null ? "" : part.binding().adviseOn(field, given);
     }
 
-    /** Whether {@code @Nullable} would let a listener accept null. It would not for a value that orders the events. */
+    /** Whether a declaration would let the consumer accept null. It would not for a value that orders the events. */
     private boolean couldBeNullable(Field field) {
         Ordering order = contract.order();
         boolean isOrderedBy = order != null
                 && (order.key().contains(field.name()) || field.name().equals(order.by()));
-        return part.binding() != null && part.binding().isComponent(field.name()) && !isOrderedBy;
+        return (part.binding() == null || part.binding().isComponent(field.name())) && !isOrderedBy;
     }
 
     private void readDefault(Field field, JsonPointer pointer) {

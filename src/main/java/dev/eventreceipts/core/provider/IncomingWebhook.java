@@ -34,8 +34,8 @@ import tools.jackson.databind.node.ObjectNode;
 public final class IncomingWebhook {
 
     /**
-     * The maximum length of a <code>{../pointer}</code> value; a longer value counts as missing. It is limited because
-     * each event of a list gets a copy.
+     * The maximum length of a <code>{../pointer}</code> or <code>{?name}</code> in an attribute; a longer value counts
+     * as missing. It is limited because each event of a list gets a copy.
      */
     private static final int MAX_OUTER_LENGTH = 256;
 
@@ -181,7 +181,8 @@ public final class IncomingWebhook {
         if (reference.kind() == Reference.Kind.SIGNED_QUERY) {
             return QueryStrings.withoutCredentials(QueryStrings.of(signedUrl()), List.of());
         }
-        String value = member(reference.pointer());
+        String value =
+                reference.kind() == Reference.Kind.PARAMETER ? parameter(reference.key()) : member(reference.pointer());
         return value.length() > MAX_OUTER_LENGTH ? "" : value;
     }
 
@@ -304,7 +305,7 @@ public final class IncomingWebhook {
             case HEADER -> headerOrPart(reference);
             case POINTER -> member(reference.pointer());
             case OUTER_POINTER, SIGNED_QUERY -> outerValues.getOrDefault(reference.name(), "");
-            case PARAMETER -> parameter(reference.key());
+            case PARAMETER -> outerValues.getOrDefault(reference.name(), parameter(reference.key()));
             case CONSTANT -> ByteStrings.encode(reference.key());
             case BODY -> ByteStrings.of(body);
             case HASH -> Fingerprint.sha256(body);

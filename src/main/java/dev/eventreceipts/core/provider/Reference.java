@@ -98,7 +98,7 @@ record Reference(
      * split from the request needs its own copy of such a value.
      */
     boolean isOuterValue() {
-        return kind == Kind.OUTER_POINTER || kind == Kind.SIGNED_QUERY;
+        return kind == Kind.OUTER_POINTER || kind == Kind.SIGNED_QUERY || kind == Kind.PARAMETER;
     }
 
     /** What precedes the value in its header: {@code t=} for the part {@code t}. */

@@ -26,7 +26,7 @@ final class PendingCount {
 
     void add(UUID receipt, Instant now) {
         receipts++;
-        last = now;
+        last = now.isAfter(last) ? now : last;
         addToSample(receipt);
     }
 

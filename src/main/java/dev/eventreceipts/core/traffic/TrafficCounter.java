@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -126,9 +127,12 @@ public class TrafficCounter implements AutoCloseable {
      * Counts the committed receipts of deliveries or of a replay, in memory.
      *
      * @param receipts the kind of each new receipt by its id, as {@link #register} has returned it
+     * @param timeOf each receipt's own time, so that an incident can tell whether it came after a rejection of its
+     *     batch
      */
-    public synchronized void count(Map<UUID, RegisteredKind> receipts, Instant now) {
+    public synchronized void count(Map<UUID, RegisteredKind> receipts, Function<UUID, Instant> timeOf) {
         receipts.forEach((receipt, kind) -> {
+            Instant now = timeOf.apply(receipt);
             committedKinds.add(kind.id());
             pendingCounts
                     .computeIfAbsent(kind.id(), _ -> new PendingCount(kind, now))

@@ -1,6 +1,9 @@
 package dev.eventreceipts.operations.message;
 
+import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.ledger.EventOutcome;
+import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.message.DecisionService.Command;
 import dev.eventreceipts.outbound.outbox.Decision;
@@ -47,6 +50,7 @@ class MessageController {
     private final ContractRegistry contracts;
     private final BacklogService backlogs;
     private final PauseService pauses;
+    private final LedgerQueries ledgerQueries;
 
     MessageController(
             MessageRepository messages,
@@ -55,7 +59,9 @@ class MessageController {
             DecisionService decisions,
             ContractRegistry contracts,
             BacklogService backlogs,
-            PauseService pauses) {
+            PauseService pauses,
+            LedgerQueries ledgerQueries) {
+        this.ledgerQueries = ledgerQueries;
         this.messages = messages;
         this.messageSearch = messageSearch;
         this.messageQueries = messageQueries;
@@ -131,8 +137,18 @@ class MessageController {
                 .filter(message -> MessageState.ON_THE_WAY.contains(message.state()))
                 .map(OutboxMessage::id)
                 .toList());
+        Contracts active = contracts.freshIfAvailable();
+        Map<UUID, String> keysOfProviders = ledgerQueries.findIdempotencyKeys(page.items().stream()
+                .filter(message -> !message.isResent()
+                        && active.find(message.consumer())
+                                .filter(ConsumerContract::forwards)
+                                .isPresent())
+                .map(OutboxMessage::id)
+                .toList());
         return page.map(message -> message.view(
-                waiting.getOrDefault(message.id(), Explanation.NONE).waitsFor()));
+                waiting.getOrDefault(message.id(), Explanation.NONE).waitsFor(),
+                keysOfProviders.getOrDefault(
+                        message.id(), message.idempotencyKey().toString())));
     }
 
     private OutboxMessage find(UUID id) {

@@ -10,6 +10,8 @@ import dev.eventreceipts.core.cloudevent.WebhookContext;
 import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.producer.ProducerRegistry;
+import dev.eventreceipts.core.producer.Provider;
+import dev.eventreceipts.core.provider.StoredRequest;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.inbound.delivery.ValidationService;
@@ -23,6 +25,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -110,8 +113,8 @@ class EventDownloadController {
     }
 
     /**
-     * Downloads a file for {@code curl -K}, which posts a receipt's event to a receiver on the same machine. The
-     * response is 409 for a provider's webhook, and if the file cannot carry the body.
+     * Downloads a file for {@code curl -K}, which posts a receipt's event to a receiver on the same machine, or a
+     * provider's webhook, without its signature, to a handler. The response is 409 if the file cannot carry the body.
      *
      * @param part for a body that is large or has a NUL byte: {@code body} for the body alone, and {@code request} for
      *     a file that sends it
@@ -121,13 +124,18 @@ class EventDownloadController {
     ResponseEntity<Object> downloadRecordedForCurl(
             @PathVariable UUID id, @RequestParam(required = false) @Nullable String part) {
         RecordedEvent recorded = loadRecorded(id);
-        Delivery request = toRequest(recorded.toValidEvent());
-        return toCurlFile("/receipts/", id, request, producers.isProvider(recorded.producer()), part);
+        if (!producers.isProvider(recorded.producer())) {
+            return toCurlFile("/receipts/", id, CurlFile.ofEvent(toRequest(recorded.toValidEvent())), part);
+        }
+        List<Header> json = List.of(new Header(HttpHeaders.CONTENT_TYPE, MediaType.APPLICATION_JSON_VALUE));
+        var webhook = new Delivery(recorded.producer(), json, Objects.requireNonNullElse(recorded.data(), new byte[0]));
+        return toCurlFile("/receipts/", id, toCurlFile(webhook.withRequest(recorded.request())), part);
     }
 
     /**
      * Downloads a file for {@code curl -K}, which posts a rejection's headers and body, byte for byte, to a receiver on
-     * the same machine. The response is 409 for a provider's webhook, and if the file cannot carry the body.
+     * the same machine, or a provider's webhook, without its signature, to a handler. The response is 409 if the file
+     * cannot carry the body.
      *
      * @param part for a body that is large or has a NUL byte: {@code body} for the body alone, and {@code request} for
      *     a file that sends it
@@ -138,9 +146,31 @@ class EventDownloadController {
             @PathVariable UUID id, @RequestParam(required = false) @Nullable String part) {
         Rejection rejection = rejections.require(id);
         Delivery input = rejection.delivery();
-        boolean isWebhook =
-                producers.isProvider(input.producer()) || !input.webhook().equals(WebhookContext.NONE);
-        return toCurlFile("/rejections/", id, isWebhook ? input : withRecordKey(input, rejection), isWebhook, part);
+        ProblemType.DOWNLOAD_NOT_POSSIBLE.throwIf(
+                input.webhook().oversized(), "This webhook was too large to be stored.");
+        if (producers.isProvider(input.producer()) || !input.webhook().equals(WebhookContext.NONE)) {
+            return toCurlFile("/rejections/", id, toCurlFile(input), part);
+        }
+        Delivery request = withRecordKey(input, rejection);
+        if (hasEscapes(request)) {
+            request =
+                    findEvent(rejection).map(EventDownloadController::toRequest).orElse(request);
+        }
+        return toCurlFile("/rejections/", id, CurlFile.ofEvent(request), part);
+    }
+
+    /** Only a webhook that is forwarded has its whole request. Any other has the headers that attributes come from. */
+    private CurlFile toCurlFile(Delivery webhook) {
+        String request = webhook.request();
+        Optional<Provider> provider = producers.findProvider(webhook.producer());
+        if (request == null || provider.isEmpty()) {
+            return CurlFile.ofWebhook(webhook.headers(), webhook.webhook().query(), webhook.body());
+        }
+        StoredRequest stored = StoredRequest.parse(request, webhook.body());
+        return CurlFile.ofWebhook(
+                stored.unsignedHeaders(provider.get().definition()),
+                Objects.toString(stored.query(), ""),
+                Objects.requireNonNull(stored.body()));
     }
 
     private RecordedEvent loadRecorded(UUID receipt) {
@@ -178,9 +208,16 @@ class EventDownloadController {
     }
 
     private static Delivery toRequest(ValidEvent event) {
-        return fitsBinaryMode(event)
+        return fitsBinaryMode(event) && !hasEscapes(CloudEventWriter.toBinaryDelivery(event))
                 ? CloudEventWriter.toBinaryDelivery(event)
                 : CloudEventWriter.toReadableDelivery(event, null);
+    }
+
+    /** The meaning of such a header depends on the sender's setting {@code decode-headers}. */
+    private static boolean hasEscapes(Delivery request) {
+        return request.headers().stream()
+                .anyMatch(header -> header.name().regionMatches(true, 0, "ce-", 0, 3)
+                        && header.value().contains("%"));
     }
 
     private static ResponseEntity<Object> toJsonFile(UUID id, ValidEvent event) {
@@ -189,23 +226,17 @@ class EventDownloadController {
                 .body(CloudEventWriter.toReadableDelivery(event, null).body());
     }
 
-    private static ResponseEntity<Object> toCurlFile(
-            String resource, UUID id, Delivery request, boolean isWebhook, @Nullable String part) {
+    private static ResponseEntity<Object> toCurlFile(String resource, UUID id, CurlFile file, @Nullable String part) {
         ProblemType.INVALID_PARAMETER.throwIf(
                 part != null && !part.matches("body|request"), "part must be body or request.");
         if ("body".equals(part)) {
             return attachment(id + ".body")
                     .contentType(MediaType.APPLICATION_OCTET_STREAM)
-                    .body(request.body());
+                    .body(file.body());
         }
-        String url = Links.to(resource + id + "/curl");
-        ProblemType.DOWNLOAD_NOT_POSSIBLE.throwIf(
-                isWebhook,
-                "A provider's webhook needs a signature, which is not stored. Save the response to GET %s?part=body, and pass it to WebhookTester.send in a test, which signs it."
-                        .formatted(url));
         return attachment(id + ".curl")
                 .contentType(MediaType.APPLICATION_OCTET_STREAM)
-                .body(CurlFile.write(id, url, request, part == null));
+                .body(file.write(id, Links.to(resource + id + "/curl"), part == null));
     }
 
     /**

@@ -91,7 +91,8 @@ public record Attempt(
     String history() {
         Long millis = duration == null ? null : duration.toMillis();
         String code = result.code() == null ? null : result.code().value();
-        return message.historyWith(
-                new PastAttempt(startedAt, millis, result.isConfirmed(), code, result.summary(), result.answer()));
+        String target = result.isConfirmed() ? null : message.target();
+        return message.historyWith(new PastAttempt(
+                startedAt, millis, result.isConfirmed(), code, target, result.summary(), result.answer()));
     }
 }

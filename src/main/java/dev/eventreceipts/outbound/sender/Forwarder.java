@@ -61,6 +61,10 @@ final class Forwarder {
         String url = Objects.requireNonNull(provider.forwardUrlOf(tenant));
         List<String> secrets = providerSecrets.find(provider, tenant);
         Assert.isTrue(definition.signature() == null || !secrets.isEmpty(), "The event's tenant has no secret.");
-        return StoredRequest.parse(request, event.data()).sign(definition, url, secrets, clock.instant());
+        StoredRequest stored = StoredRequest.parse(request, event.data());
+        if (message.isResent()) { // Otherwise the handler would skip it.
+            stored = stored.withIdempotencyKey(message.idempotencyKey().toString());
+        }
+        return stored.sign(definition, url, secrets, clock.instant());
     }
 }

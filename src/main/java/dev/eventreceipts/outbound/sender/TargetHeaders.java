@@ -54,7 +54,9 @@ final class TargetHeaders {
     private static final Pattern PLAIN_SEGMENT =
             Pattern.compile("(?!.*(secret|token))[a-z]{1,13}([._-][a-z]{1,13})?|v\\d{1,2}|\\{tenant}|");
 
-    private static final Pattern URL = Pattern.compile("(?<origin>[^/]*//[^/?#]*)(?<path>[^?#]*)(?<query>.*)");
+    /** Matches any text, because a {@code Location} may be relative or invalid. */
+    private static final Pattern URL =
+            Pattern.compile("(?s)(?<origin>(?:[^/?#]*//[^/?#]*)?)(?<path>[^?#]*)(?<query>.*)");
 
     private TargetHeaders() {}
 
@@ -117,7 +119,9 @@ final class TargetHeaders {
         String path = Stream.of(parts.group("path").split("/", -1))
                 .map(segment -> PLAIN_SEGMENT.matcher(segment).matches() ? segment : HIDDEN)
                 .collect(Collectors.joining("/"));
-        return parts.group("origin") + path + (parts.group("query").isEmpty() ? "" : "?" + HIDDEN);
+        return parts.group("origin").replaceFirst("//.*@", "//")
+                + path
+                + (parts.group("query").isEmpty() ? "" : "?" + HIDDEN);
     }
 
     /**
@@ -137,7 +141,7 @@ final class TargetHeaders {
 
     private static Matcher parse(String url) {
         Matcher parts = URL.matcher(url);
-        Assert.isTrue(parts.matches(), "The URL was validated at startup");
+        Assert.isTrue(parts.matches(), "The pattern matches any text");
         return parts;
     }
 }

@@ -925,7 +925,8 @@ shopify:
     /admin_graphql_api_customer_deleted_id|/productFeed/id|/locale}[{/id=}{/inventory_item_id!=}#{/location_id}][{/id=}#{/cycle_index|\
     /company_location/admin_graphql_api_id}][{/productFeed/id!=}#{/product/id}]"
   schema-version: "{X-Shopify-API-Version|Shopify-API-Version}"
-  extensions: { shop: "{X-Shopify-Shop-Domain|Shopify-Shop-Domain}", test: "{X-Shopify-Test}" }
+  extensions: { shop: "{X-Shopify-Shop-Domain|Shopify-Shop-Domain}", test: "{X-Shopify-Test}", eventid: "{X-Shopify-Event-Id|Shopify-Event-Id}" }
+  changes-in-retries: [eventid] # It does not change, but the ids of stored rejections were computed without it.
   payload: { names: snake_case }
 
 slack:

@@ -12,6 +12,7 @@ import dev.eventreceipts.fixtures.EventBuilder;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -34,6 +35,44 @@ class OrderingTests {
                 + " reads: [{ field: k, type: any }, { field: n, type: integer, default: null }]";
 
         assertThat(evaluate(keys, data, null)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "10, a at 10",
+        "0, a at 0",
+        "0000000000000000000000009, a at 9",
+        "9223372036854775808, INVALID_DATA_FIELD",
+        "99999999999999999999, INVALID_DATA_FIELD",
+        "-1, INVALID_DATA_FIELD",
+        "1a, INVALID_DATA_FIELD",
+        "'', MISSING_KEY"
+    })
+    void extensionSequenceSortsAsANumber(String sequence, String expected) {
+        ValidEvent event = EventBuilder.order()
+                .type("a")
+                .subject("a")
+                .extensions(sequence.isEmpty() ? Map.of() : Map.of("sequence", sequence))
+                .build();
+
+        assertThat(evaluate("order: { key: subject, mode: latest, by: sequence }", event))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void nullInAFieldWithAnotherDefaultGetsAdviceThatWorks() {
+        String contract = "{ id: a, types: [a], reads: [{ field: tax, type: integer, default: %s }] }";
+        ValidEvent event =
+                EventBuilder.order().type("a").json(JsonValues.parse("""
+                {"tax": null}""")).build();
+
+        assertThat(ContractYamlTests.read(contract.formatted("0")).verdict(event))
+                .isInstanceOfSatisfying(
+                        Verdict.Rejected.class,
+                        rejected -> assertThat(rejected.violations().getFirst().detail())
+                                .contains("default: null"));
+        assertThat(ContractYamlTests.read(contract.formatted("null")).verdict(event))
+                .isInstanceOf(Verdict.Accepted.class);
     }
 
     @ParameterizedTest
@@ -182,6 +221,10 @@ class OrderingTests {
                 null,
                 false,
                 new UnlabelledJson());
+        return evaluate(keys, event);
+    }
+
+    private static String evaluate(String keys, ValidEvent event) {
         ConsumerContract contract = ContractYamlTests.read("{ id: a, types: [a], %s }".formatted(keys));
         Verdict verdict = contract.verdict(event);
         if (verdict instanceof Verdict.Rejected rejected) {

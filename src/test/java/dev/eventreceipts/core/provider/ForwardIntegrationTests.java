@@ -28,6 +28,8 @@ import dev.eventreceipts.outbound.worker.Sender;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -45,10 +47,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import tools.jackson.databind.JsonNode;
 
 /** A service behind {@code forward-to} gets the provider's requests. */
 @Tag("slow")
@@ -85,6 +89,10 @@ class ForwardIntegrationTests {
             String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
             REQUESTS.add(new Request(exchange.getRequestURI().toString(), exchange.getRequestHeaders(), body));
             String credentials = exchange.getRequestHeaders().getFirst("Authorization");
+            if (answer == 308) {
+                exchange.getResponseHeaders()
+                        .set("Location", "https://ada:pw@www.shop.example/hook/9fK2xQ7zLm?token=private");
+            }
             if (answer == 422) {
                 byte[] echo = ("Unknown: " + credentials.replace("/", "\\/")).getBytes(UTF_8);
                 exchange.sendResponseHeaders(answer, echo.length);
@@ -101,6 +109,7 @@ class ForwardIntegrationTests {
         CONTRACTS.write(
                 "stranger",
                 "{ id: stranger, from: [stripe], types: [foreign], reads: [], deliver-to: forward-github }");
+        CONTRACTS.write("all", "{ id: all, from: [gitlab], types: ['*'], versions: ['*'] }");
         CONTRACTS.write(
                 "slack", "{ id: forward-slack, from: [slack], types: [/order], reads: [], deliver-to: forward-slack }");
         running = start(
@@ -227,8 +236,119 @@ class ForwardIntegrationTests {
 
         sendStripeEvent("once", SECRET, id);
 
-        awaitMessage("uncertain");
+        assertThat(awaitMessage("uncertain")).contains("""
+                "target":"forward-once",""");
         forwarded(1);
+    }
+
+    @Test
+    void headersAboutRetriesAreLeftOutUnlessTheyAreSigned() {
+        var headers = Map.of("X-Slack-Retry-Num", "1", "X-Slack-Retry-Reason", "http_timeout", "X-Attempt", "2");
+
+        send(running, "slack", "slack", SECRET, headers, "command=%2Forder&text=" + id);
+        assertThat(forwarded(1).getFirst().headers)
+                .doesNotContainKeys("X-slack-retry-num", "X-slack-retry-reason", "X-attempt");
+
+        push(id);
+        assertThat(forwarded(2).getLast().headers.get("X-Attempt")).containsExactly("2");
+    }
+
+    private Response push(String uuid) {
+        String body = """
+                {"shop": "%s"}""".formatted(id);
+        String signature = AbstractWebhookIntegrationTests.hexSignature(SECRET, "2." + body)
+                .replace("sha256=", "");
+        return running.client()
+                .post("/webhooks/pushes?uuid=" + uuid, Map.of("X-Signature", signature, "X-Attempt", "2"), body);
+    }
+
+    @Test
+    void idFromTheQueryTellsEqualBodiesApartAlsoInAReplay() {
+        CONTRACTS.write(
+                "pushes",
+                "{ id: forward-pushes, from: [pushes], types: [push], versions: [2], deliver-to: forward-pushes }");
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
+        String rejection = push(id + "-1").at("/rejection");
+        CONTRACTS.delete("pushes");
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
+
+        await().until(() -> ada.postJson(rejection + "/replay", "{}").status() < 300);
+        assertThat(push(id + "-1").state()).isEqualTo("duplicate-or-replay-suppressed");
+        assertThat(push(id + "-2").state()).isEqualTo("effect-recorded");
+
+        assertThat(forwarded(2))
+                .map(Request::path)
+                .containsExactlyInAnyOrder("/pushes?uuid=" + id + "-1", "/pushes?uuid=" + id + "-2");
+    }
+
+    @Test
+    void resendReplacesTheProvidersIdempotencyKeyAndTheApiShowsWhatWasSent() {
+        var headers = Map.of("X-Gitlab-Event", "Push Hook", "X-Gitlab-Token", SECRET, "Idempotency-Key", id);
+        running.client().post("/webhooks/gitlab", headers, """
+                {"ref": "%s"}""".formatted(id));
+        awaitMessage("delivered");
+        Response first = ada.get("/messages?outcome=delivered&id=" + id);
+
+        Response resent = ada.postJson(first.at("/items/0/href") + "/resend", """
+                {"reason": "test", "processAgain": true}""");
+
+        assertThat(first.at("/items/0/idempotencyKey")).isEqualTo(id);
+        assertThat(forwarded(2))
+                .map(request -> request.headers.getFirst("Idempotency-Key"))
+                .containsExactly(id, resent.at("/idempotencyKey"))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void redirectShowsItsLocationWithoutSecrets() {
+        status = 308;
+
+        sendStripeEvent("stripe", SECRET, id);
+
+        assertThat(awaitMessage("failed")).contains("Location: https://www.shop.example/hook/***?***");
+    }
+
+    @Test
+    void shopifysEventIdCanBeABusinessKey() {
+        CONTRACTS.write(
+                "shopify",
+                "{ id: once-each, from: [shopify], types: [paid], versions: ['*'], order: { key: eventid, mode: once }, deliver-to: notes }");
+        ContractDirectory.reload(running.bean(ContractRegistry.class));
+
+        for (String subscription : List.of("-1", "-2")) {
+            var headers = Map.of(
+                    "X-Shopify-Webhook-Id", id + subscription, "X-Shopify-Event-Id", id, "X-Shopify-Topic", "paid");
+            send(running, "shopify", "shopify", SECRET, headers, "{}");
+        }
+
+        assertThat(awaitSuperseded()).hasSize(1);
+        forwarded(1);
+    }
+
+    private static JsonNode awaitSuperseded() {
+        return await().until(
+                        () -> ada.get("/messages?consumer=once-each&outcome=superseded")
+                                .items(),
+                        items -> !items.isEmpty());
+    }
+
+    @Test
+    void fileForCurlSendsTheRequestWithoutItsSignature(@TempDir Path directory) throws Exception {
+        String form = "command=%2Forder&text=K%c3%a4se+" + id;
+        send(running, "slack?team=a%20b", "slack", SECRET, Map.of("X-Slack-Team", "T1"), form);
+        forwarded(1);
+        String receipt = ada.get("/receipts?consumer=forward-slack&limit=1").at("/items/0/href");
+        Path file = Files.writeString(
+                directory.resolve("webhook.curl"), ada.get(receipt + "/curl").text());
+
+        new ProcessBuilder("curl", "-q", "--noproxy", "*", "-K", file.toString(), service.url() + "/laptop")
+                .start()
+                .waitFor();
+
+        Request request = forwarded(2).getLast();
+        assertThat(request.path).isEqualTo("/laptop?team=a%20b");
+        assertThat(request.body).isEqualTo(form);
+        assertThat(request.headers).containsKey("X-slack-team").doesNotContainKey("X-slack-signature");
     }
 
     @Test
@@ -552,7 +672,7 @@ class ForwardIntegrationTests {
     }
 
     @Test
-    void rejectionOfAnotherProvidersEventDoesNotNameAForwardingConsumer() {
+    void rejectionOfAnotherProvidersEventNamesNoConsumerOfAllTypes() {
         Response response = send("zoom", "{\"event\":\"meeting.ended\"}");
 
         assertThat(response.at("/detail")).isEqualTo("No consumer accepts this event type.");

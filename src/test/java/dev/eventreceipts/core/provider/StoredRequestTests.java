@@ -141,10 +141,12 @@ class StoredRequestTests {
         OutgoingWebhook request = requestOf(receive(example).get(0))
                 .sign(webhook, url, List.of(example.secret()), Instant.ofEpochSecond(example.now()));
 
-        assertThat(request.headers()).containsKeys(example.headers().keySet().toArray(String[]::new));
+        Map<String, String> expected = new HashMap<>(example.headers());
+        expected.remove("X-Attempt-Number");
+        assertThat(request.headers()).doesNotContainKey("X-Attempt-Number").containsKeys(expected.keySet().toArray(String[]::new));
         if (!SIGNED_IN_ANOTHER_WAY.contains(example.provider())) {
             assertThat(request.body()).asString(UTF_8).isEqualTo(example.body());
-            assertThat(request.headers()).containsAllEntriesOf(example.headers());
+            assertThat(request.headers()).containsAllEntriesOf(expected);
         }
     }
 

@@ -196,7 +196,7 @@ class TrafficIntegrationTests {
 
             try (TrafficCounter other = new TrafficCounter(database, jdbc.getDataSource(), clock)) {
                 var kinds = other.register(database.shared(), Map.of(smallest, row.kind()), row.last());
-                other.count(kinds, row.last());
+                other.count(kinds, _ -> row.last());
             }
 
             assertThat(traffic.flushAndFind(ofThisTest))

@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -100,6 +102,7 @@ class SeverityRuleIntegrationTests {
                     ", deliver-to: shared",
                     "ordered",
                     ", deliver-to: queue, order: { key: subject, mode: strict }");
+            contracts.write("batched", contract.formatted("batched", ""));
             consumers.forEach((id, rest) -> contracts.write(id, contract.formatted(id, rest)));
             target = new WebServer(request -> {
                 int status = JsonMapper.shared()
@@ -134,6 +137,18 @@ class SeverityRuleIntegrationTests {
         void poisonEventsAmongGoodOnesAreAWarning() {
             alternateGoodAndInvalid("poisoned");
             alternateFailingAndGood("retried");
+
+            assertThat(findCritical()).isEmpty();
+        }
+
+        @Test
+        void poisonEventsAmongTheGoodOnesOfABatchAreAWarning() {
+            String batch = IntStream.rangeClosed(1, 100)
+                    .mapToObj(number -> """
+                            {"specversion": "1.0", "id": "%d", "source": "urn:shop", "type": "batched", "data": {"status": %s}}""".formatted(number, number % 10 == 0 ? INVALID : "200"))
+                    .collect(Collectors.joining(",", "[", "]"));
+
+            running.client().post("/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch);
 
             assertThat(findCritical()).isEmpty();
         }

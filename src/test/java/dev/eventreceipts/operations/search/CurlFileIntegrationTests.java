@@ -270,7 +270,7 @@ class CurlFileIntegrationTests {
     }
 
     @Test
-    void webhookIsRefusedAndItsPageOffersNoFile() throws IOException {
+    void fileOfAWebhookHasNoUrlAndItsPageOffersIt() throws IOException {
         try (var receiver = RunningReceiver.start(
                 PostgresServer.newDatabase(),
                 "--event-receipts.producers.stripe.secrets=whsec_7c1f09b2e4d86a35",
@@ -281,15 +281,23 @@ class CurlFileIntegrationTests {
             ReceiverClient ada = receiver.client().asOperator("ada");
             String rejection = ada.get("/rejections").at("/items/0/href");
 
-            Response refusal = ada.get(rejection + "/curl");
-
-            assertThat(refusal.line()).isEqualTo("409  download-not-possible");
-            assertThat(refusal.at("/detail")).contains("WebhookTester.send", rejection + "/curl?part=body");
+            assertThat(ada.get(rejection + "/curl").text())
+                    .contains("Content-Type: application/json", "evt_1")
+                    .doesNotContain("url =");
             assertThat(ada.get(rejection + "/curl?part=body").text()).isEqualTo(new String(body, UTF_8));
-            assertThat(receiver.consolePage("/console" + rejection))
-                    .contains("Copy payload")
-                    .doesNotContain("/curl");
+            assertThat(receiver.consolePage("/console" + rejection)).contains("/curl");
         }
+    }
+
+    @Test
+    void idWithAPercentSignIsNoHeaderBecauseSomeProducersHeadersAreNotDecoded() throws Exception {
+        String receipt =
+                operator.structured("a%2Fb", ReceiverClient.data(1, "paid")).at("/receipts/0/id");
+
+        assertThat(operator.get("/receipts/" + receipt + "/curl").text())
+                .doesNotContain("ce-id")
+                .contains("a%2Fb");
+        assertThat(curl("/receipts/" + receipt).output).contains(receipt);
     }
 
     @Test
