@@ -1,5 +1,11 @@
 package dev.eventreceipts.bench;
 
+import dev.eventreceipts.fixtures.EventBuilder;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executors;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.List;
+import java.util.Random;
 import dev.eventreceipts.fixtures.LargeDatabase;
 import dev.eventreceipts.fixtures.PackagedReceiver;
 import dev.eventreceipts.fixtures.ReceiverClient;
@@ -26,7 +32,10 @@ final class OperatorBenchmark {
     /** The first size warms the JVM up. */
     private static final String SIZES = System.getProperty("bench.sizes", "10000,1000,100000");
 
-    private static final int BATCH = 500;
+    /** Makes the events this many bytes larger. */
+    private static final String PADDING = padding(Integer.getInteger("bench.padding", 0));
+
+    private static final int BATCH = Math.min(500, 500_000 / (1 + PADDING.length()));
     private static final String DECISION = "{\"reason\": \"benchmark\", \"processAgain\": true}";
 
     private final ReceiverClient client;
@@ -67,6 +76,9 @@ final class OperatorBenchmark {
                     ReceiverClient client = receiver.client().withoutValidation();
                     new OperatorBenchmark(client, jdbc, contracts, events, "plain-" + size).measureWithoutOrder();
                     new OperatorBenchmark(client, jdbc, contracts, events, "strict-" + size).measureStrict();
+                }
+                if (PADDING.isEmpty()) {
+                    new OperatorBenchmark(receiver.client().withoutValidation(), jdbc, contracts, 20_000, "busy").measureDeliveries();
                 }
             }
         }
@@ -126,6 +138,29 @@ final class OperatorBenchmark {
         expect("event_receipts_rejection", "resolution = 'dismissed'", name);
     }
 
+    /** Times 50 deliveries a second beside a replay at the highest rate. */
+    private void measureDeliveries() {
+        declare(name, "1", "");
+        send(2);
+        declare(name, "1, 2", "");
+        List<Long> millis = new CopyOnWriteArrayList<>();
+        try (var senders = Executors.newVirtualThreadPerTaskExecutor();
+                var timer = Executors.newSingleThreadScheduledExecutor()) {
+            Runnable deliver = () -> {
+                long start = System.nanoTime();
+                check(client.post("/events", EventBuilder.order().id(ReceiverClient.newId()).type(name).headers(), """
+                        {"order": "1"}"""));
+                millis.add((System.nanoTime() - start) / 1_000_000);
+            };
+            var _ = timer.scheduleAtFixedRate(() -> senders.execute(deliver), 0, 20, TimeUnit.MILLISECONDS);
+            LockSupport.parkNanos(Duration.ofSeconds(5).toNanos());
+            millis.clear();
+            measure("replay beside deliveries", () -> replay("\"rejections\": {\"consumer\": \"%s\"}".formatted(name)));
+        }
+        long percentile = millis.stream().sorted().toList().get(millis.size() * 99 / 100);
+        System.out.printf("%,8d ms is the 99th percentile of %,d deliveries%n", percentile, millis.size());
+    }
+
     private void declare(String consumer, String versions, String order) {
         try {
             Files.writeString(contracts.resolve(consumer + ".yaml"), """
@@ -143,6 +178,11 @@ final class OperatorBenchmark {
         check(client.postJson("/consumers/" + consumer + "/pause", "{}"));
     }
 
+    private static String padding(int bytes) {
+        String text = new Random(1).ints(bytes, 'a', 'z').mapToObj(Character::toString).collect(Collectors.joining());
+        return bytes == 0 ? "" : ", \"text\": \"%s\"".formatted(text);
+    }
+
     private String source(int version) {
         return "urn:" + name + ":" + version;
     }
@@ -154,7 +194,7 @@ final class OperatorBenchmark {
             String batch = IntStream.range(first, Math.min(events, first + BATCH))
                     .mapToObj(number -> """
                             {"specversion": "1.0", "id": "%1$d-%2$d", "source": "%3$s", "type": "%4$s", "subject": "%4$s",
-                             "data": {"schemaVersion": %1$d, "order": "%2$d"}}""".formatted(version, number, source, name))
+                             "data": {"schemaVersion": %1$d, "order": "%2$d"%5$s}}""".formatted(version, number, source, name, PADDING))
                     .collect(Collectors.joining(",", "[", "]"));
             Response response =
                     client.post("/events", Map.of("Content-Type", "application/cloudevents-batch+json"), batch);

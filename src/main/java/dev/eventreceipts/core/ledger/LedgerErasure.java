@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.ledger;
 
+import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.support.database.Database;
@@ -25,6 +26,7 @@ public class LedgerErasure {
             "id as event_key, source, event_id, type, subject, extensions, datacontenttype, tracestate, request, record_key";
 
     private final SqlWriter writer;
+    private final int rowsMeasured;
 
     public record StoredEvent(
             UUID eventKey,
@@ -51,21 +53,22 @@ public class LedgerErasure {
 
     LedgerErasure(Database database) {
         this.writer = database.shared();
+        this.rowsMeasured = database.dialect().readsToMeasure() ? Search.PAYLOADS_MEASURED : Paging.MAX_LIMIT;
     }
 
     /**
-     * Returns up to {@code limit} events before a key, newest first. It returns fewer if their data reaches the
+     * Returns the next events before a key, newest first. It returns fewer if their data reaches the
      * {@linkplain Search#MAX_PAYLOAD_BYTES limit for payloads}.
      */
-    public List<StoredEvent> findEventsBefore(UUID eventKey, int limit) {
+    public List<StoredEvent> findEventsBefore(UUID eventKey) {
         String select = """
                 select %s, data from (
-                    select e.*, sum(octet_length(data))
+                    select e.*, sum(coalesce(octet_length(data), 0) + coalesce(octet_length(request), 0))
                         over (order by id desc rows between unbounded preceding and 1 preceding) as bytes_before
                     from (select * from event_receipts_event where id < ? order by id desc limit ?) e) measured
                 where coalesce(bytes_before, 0) < ? order by id desc""";
         return writer.sql(select.formatted(COLUMNS))
-                .params(eventKey, limit, Search.MAX_PAYLOAD_BYTES)
+                .params(eventKey, rowsMeasured, Search.MAX_PAYLOAD_BYTES)
                 .query(new SimplePropertyRowMapper<>(StoredEvent.class))
                 .list();
     }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.replay;
 
+import dev.eventreceipts.support.query.Portion;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.search.RejectionFilter;
@@ -41,9 +42,9 @@ public class CheckedDismissalService implements JobKind<RejectionFilter> {
     }
 
     @Override
-    public Step findNextStep(Job job, RejectionFilter filter, Paging paging) {
+    public Step findNextStep(Job job, RejectionFilter filter, Portion portion) {
         Page<Rejection> page =
-                dismissals.search(job, filter).withPayloads("input").read(paging);
+                dismissals.search(job, filter).withPayloads("input").read(portion);
         return Step.fromPage(page, Rejection::id, found -> {
             List<String> results = new ArrayList<>();
             List<Rejection> unreadable = new ArrayList<>();

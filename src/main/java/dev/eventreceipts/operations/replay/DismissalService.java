@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.replay;
 
+import dev.eventreceipts.support.query.Portion;
 import dev.eventreceipts.core.rejection.OpenRejectionTable;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionCause;
@@ -143,8 +144,8 @@ public class DismissalService implements JobKind<RejectionFilter> {
     }
 
     @Override
-    public Step findNextStep(Job job, RejectionFilter filter, Paging paging) {
-        return Step.fromPage(search(job, filter).read(paging), Rejection::id, found -> dismiss(job, found));
+    public Step findNextStep(Job job, RejectionFilter filter, Portion portion) {
+        return Step.fromPage(search(job, filter).read(portion), Rejection::id, found -> dismiss(job, found));
     }
 
     Search<Rejection> search(Job job, RejectionFilter filter) {
@@ -156,8 +157,9 @@ public class DismissalService implements JobKind<RejectionFilter> {
         List<UUID> open =
                 openRejections.dismiss(found.stream().map(Rejection::id).toList());
         if (!open.isEmpty()) {
-            UUID entry = audit.add(job.operator(), "dismiss", "/rejections", job.reason(), open.size() + " dismissed");
-            auditItems.add(entry, Replayer.paths(open));
+            String outcome = (job.count(DISMISSED) + open.size()) + " dismissed";
+            audit.put(job.id(), job.operator(), "dismiss", "/rejections", job.reason(), outcome);
+            auditItems.addToDecision(job.id(), Replayer.paths(open));
         }
         return Collections.nCopies(open.size(), DISMISSED);
     }

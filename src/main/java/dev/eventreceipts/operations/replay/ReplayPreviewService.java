@@ -92,7 +92,7 @@ class ReplayPreviewService {
         Instant oldest = null;
         String cursor = null;
         do {
-            MergedPage page = eventReader.read(filter, consumer, new Paging(Paging.MAX_LIMIT, cursor));
+            MergedPage page = eventReader.read(filter, consumer, new Paging(Paging.MAX_LIMIT, cursor).toPortion());
             List<Item> items = eventReplayer.findUnprocessed(page, consumer, snapshot).stream()
                     .filter(isCounted)
                     .toList();

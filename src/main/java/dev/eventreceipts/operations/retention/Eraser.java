@@ -56,7 +56,7 @@ class Eraser {
     /** The key from which the search of a table starts, because tables are read in descending order of their keys. */
     static final UUID HIGHEST_KEY = new UUID(-1, -1);
 
-    /** How many rows one query returns at most if it must read their payloads to measure them. */
+    /** How many undelivered rows are searched between two looks at the deadline. */
     private static final int LARGE_ROWS = 25;
 
     private static final int SMALL_ROWS = 1_000;
@@ -262,7 +262,7 @@ class Eraser {
         }
         List<StoredEvent> rows = criterion.subject() != null
                 ? ledgerErasure.findEventsOfSubjectBefore(criterion.subject(), before, Paging.MAX_LIMIT)
-                : ledgerErasure.findEventsBefore(before, LARGE_ROWS);
+                : ledgerErasure.findEventsBefore(before);
         List<UUID> matching = new ArrayList<>();
         int searched = searchRows(rows, deadline, event -> {
             if (criterion.matches(event)) {

@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.retention;
 
+import dev.eventreceipts.support.query.Portion;
 import dev.eventreceipts.Erasure;
 import dev.eventreceipts.operations.retention.Eraser.Findings;
 import dev.eventreceipts.operations.retention.Eraser.Table;
@@ -202,19 +203,19 @@ public class ErasureService implements JobKind<Criterion> {
     }
 
     @Override
-    public Step findNextStep(Job job, Criterion criterion, Paging paging) {
+    public Step findNextStep(Job job, Criterion criterion, Portion portion) {
         if (job.skipsNextItem()) { // An erasure that has skipped rows must not count as finished.
             job.fail(
                     "The erasure's steps keep failing. Fix the error that the log names, and start it again.",
                     clock.instant());
             return new Step(List.of(), null, List::of);
         }
-        Cursor start = paging.cursor() == null ? Cursor.startOf(TABLES.getFirst()) : Cursor.parse(paging.cursor());
+        Cursor start = portion.cursor() == null ? Cursor.startOf(TABLES.getFirst()) : Cursor.parse(portion.cursor());
         Findings found = new Findings(criterion);
-        UUID reachedKey = eraser.search(start.table(), start.lastKey(), found, SEARCH_IN_STEP, paging.size());
+        UUID reachedKey = eraser.search(start.table(), start.lastKey(), found, SEARCH_IN_STEP, portion.size());
         Cursor next = start.advanceTo(reachedKey);
         return new Step(List.of(), next == null ? null : next.toString(), () -> {
-            if (paging.cursor() == null) {
+            if (portion.cursor() == null) {
                 audit.add(job.operator(), "erase-start", path(job.id()), job.reason(), "running");
             }
             return found.size() == 0 ? List.of() : erase(job, found);
@@ -240,12 +241,13 @@ public class ErasureService implements JobKind<Criterion> {
                 Map.entry(CLOSED_REJECTIONS, counts.rejections() - counts.openRejections()),
                 Map.entry(QUOTES, counts.quotes()));
         for (Map.Entry<String, Long> result : byResult) {
-            if (result.getValue() > 0) {
-                results.addAll(Collections.nCopies(result.getValue().intValue(), result.getKey()));
-                outcome.add(result.getKey() + ": " + result.getValue());
+            results.addAll(Collections.nCopies(result.getValue().intValue(), result.getKey()));
+            long total = job.count(result.getKey()) + result.getValue();
+            if (total > 0) {
+                outcome.add(result.getKey() + ": " + total);
             }
         }
-        audit.add(job.operator(), "erase", path(job.id()), job.reason(), String.join(", ", outcome));
+        audit.put(job.id(), job.operator(), "erase", path(job.id()), job.reason(), String.join(", ", outcome));
         return results;
     }
 

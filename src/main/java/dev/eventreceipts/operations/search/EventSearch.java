@@ -1,5 +1,7 @@
 package dev.eventreceipts.operations.search;
 
+import java.util.function.Function;
+import java.util.Set;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.producer.ProducerRegistry;
@@ -25,6 +27,9 @@ import org.springframework.stereotype.Service;
 /** Lists receipts and rejections together, because an operator who looks for an event does not know which it has. */
 @Service
 public class EventSearch {
+
+    /** If a decision has changed more events than this, their list reads all events, and leaves out the others. */
+    private static final int MAX_ITEMS_BY_ID = 1_000;
 
     private static final Comparator<Position> NEWEST_FIRST = Position.order(Direction.DESC);
     private static final Page<EventRow> NONE = new Page<>(List.of(), null);
@@ -141,7 +146,7 @@ public class EventSearch {
             receiptSearch.limitToOvertaken(search, filter, overtaken);
         }
         // A message has the id of its receipt.
-        return read(search.fetching("event"), details.activity(), "/messages/", paging)
+        return read(search.fetching("event"), details.activity(), "/messages/", StoredReceipt::id, paging)
                 .map(EventRow::of);
     }
 
@@ -158,19 +163,25 @@ public class EventSearch {
                 .where(Conditions.between("firstSeenAt", filter.receivedFrom(), filter.receivedTo()))
                 .where(Conditions.between("closedAt", details.closedFrom(), details.closedTo()))
                 .where(wantsResolved ? Specification.unrestricted() : Specification.not(isResolved));
-        return read(search, details.activity(), "/rejections/", paging).map(this::toRow);
+        return read(search, details.activity(), "/rejections/", Rejection::id, paging).map(this::toRow);
     }
 
     /**
      * @param activity null for all rows; otherwise the audit entry whose items are read
      * @param path how the audit log's paths of these rows begin
      */
-    private <T> Page<T> read(Search<T> search, @Nullable UUID activity, String path, Paging paging) {
+    private <T> Page<T> read(Search<T> search, @Nullable UUID activity, String path, Function<T, UUID> idOf, Paging paging) {
         if (activity == null) {
             return search.read(paging);
         }
-        List<UUID> ids = auditItems.findIds(activity, path);
-        return ids.isEmpty() ? new Page<>(List.of(), null) : search.among(ids).read(paging);
+        List<UUID> ids = auditItems.findIds(activity, path, MAX_ITEMS_BY_ID + 1);
+        if (ids.size() <= MAX_ITEMS_BY_ID) {
+            return ids.isEmpty() ? new Page<>(List.of(), null) : search.among(ids).read(paging);
+        }
+        Page<T> page = search.read(paging);
+        Function<T, String> pathOf = row -> path + idOf.apply(row);
+        Set<String> items = auditItems.findAmong(activity, page.map(pathOf).items());
+        return new Page<>(page.items().stream().filter(row -> items.contains(pathOf.apply(row))).toList(), page.next());
     }
 
     /**

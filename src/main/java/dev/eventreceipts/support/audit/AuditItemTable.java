@@ -1,5 +1,6 @@
 package dev.eventreceipts.support.audit;
 
+import java.util.Set;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.RecordMapper;
 import dev.eventreceipts.support.database.Rows;
@@ -51,26 +52,49 @@ public class AuditItemTable {
      * @param targets their paths, such as {@code /rejections/…}
      */
     public void add(UUID entry, List<String> targets) {
-        Function<String, UUID> id = target -> UUID.nameUUIDFromBytes((entry + target).getBytes(StandardCharsets.UTF_8));
-        writer.insertMissing(new Rows<>("event_receipts_audit_item", targets, "id", id)
+        writer.insertMissing(toRows(entry, targets));
+    }
+
+    /** Like {@link #add}, but gives the items the time of their entry, by which {@link #findIds} finds them. */
+    public void addToDecision(UUID entry, List<String> targets) {
+        findTime(entry).forEach(at -> writer.insertMissing(toRows(entry, targets).time("at", at.toInstant())));
+    }
+
+    private static Rows<String> toRows(UUID entry, List<String> targets) {
+        return new Rows<>("event_receipts_audit_item", targets, "id", target -> idOf(entry, target))
                 .column("entry", UUID.class, _ -> entry)
-                .column("target", String.class, target -> target));
+                .column("target", String.class, target -> target);
+    }
+
+    private static UUID idOf(UUID entry, String target) {
+        return UUID.nameUUIDFromBytes((entry + target).getBytes(StandardCharsets.UTF_8));
+    }
+
+    private List<OffsetDateTime> findTime(UUID entry) {
+        return writer.jdbc().query("select at from event_receipts_audit_entry where id = ?", (row, _) -> row.getObject(1, OffsetDateTime.class), entry);
     }
 
     /**
-     * Finds the items that were added in the transaction of their entry, as those of a dismissal or a decision are.
-     * They have the entry's time, by which an index finds them.
+     * Finds up to {@code limit} items of a dismissal or a decision.
      *
      * @param path how the paths of the wanted items begin, such as {@code /rejections/}
      */
-    public List<UUID> findIds(UUID entry, String path) {
-        String select = "select target from event_receipts_audit_item where at = ? and entry = ?";
-        String selectTime = "select at from event_receipts_audit_entry where id = ?";
-        return writer.jdbc().queryForList(selectTime, OffsetDateTime.class, entry).stream()
-                .flatMap(at -> writer.jdbc().query(select, (row, _) -> row.getString(1), at, entry).stream())
+    public List<UUID> findIds(UUID entry, String path, int limit) {
+        String select = "select target from event_receipts_audit_item where at = ? and entry = ? limit ?";
+        return findTime(entry).stream()
+                .flatMap(at -> writer.jdbc().query(select, (row, _) -> row.getString(1), at, entry, limit).stream())
                 .filter(target -> target.startsWith(path))
                 .map(target -> UUID.fromString(target.substring(path.length())))
                 .toList();
+    }
+
+    /** Finds those of the paths that are items of an entry. */
+    public Set<String> findAmong(UUID entry, List<String> targets) {
+        List<UUID> ids = targets.stream().map(target -> idOf(entry, target)).toList();
+        return writer.sql("select target from event_receipts_audit_item where id = any(?)")
+                .param(SqlValues.ids(ids))
+                .query((row, _) -> row.getString(1))
+                .set();
     }
 
     /** The last 50 actions on the items with these paths, newest first. */

@@ -38,6 +38,18 @@ public interface AuditLog extends Repository<AuditEntry, UUID>, SearchRepository
             values (:id, current_timestamp, :operator, :action, :target, :reason, :outcome)""")
     void addWithId(UUID id, String operator, String action, String target, @Nullable String reason, String outcome);
 
+    /** Adds the one entry of a job that works in several steps, or renews its outcome. The entry has the job's id. */
+    default void put(UUID job, String operator, String action, String target, @Nullable String reason, String outcome) {
+        if (updateOutcome(job, outcome) == 0) {
+            addWithId(job, operator, action, target, reason, outcome);
+        }
+    }
+
+    @Transactional
+    @Modifying
+    @NativeQuery("update event_receipts_audit_entry set outcome = :outcome where id = :id")
+    int updateOutcome(UUID id, String outcome);
+
     /** All entries, sorted by time. */
     default Search<AuditEntry> search() {
         return new Search<>(this, "at", AuditEntry::id);

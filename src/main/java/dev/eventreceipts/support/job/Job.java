@@ -1,5 +1,6 @@
 package dev.eventreceipts.support.job;
 
+import dev.eventreceipts.support.query.Portion;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.query.Paging;
@@ -60,6 +61,12 @@ public class Job {
     /** The highest rate, in items per second. */
     public static final int MAX_RATE = 10_000;
 
+    /** The most items in a step. Its fixed cost of some thirty statements is then small, and its locks are still brief. */
+    static final int MAX_STEP = 1_000;
+
+    /** The total size of payloads at which a step ends. */
+    private static final long MAX_STEP_BYTES = 1 << 20;
+
     /** The result that is counted for an item that was skipped because processing it failed repeatedly. */
     public static final String SKIPPED = "skipped-after-errors";
 
@@ -67,7 +74,7 @@ public class Job {
 
     /**
      * After this many failed steps in a row, the next item is skipped. Each failure halves the number of items in a
-     * step, so seven failures reduce the largest step to one item, which may then fail twice by itself.
+     * step, beginning with a page of the API, so seven failures reduce it to one item, which may then fail twice by itself.
      */
     private static final int FAILURES_BEFORE_SKIPPING = 9;
 
@@ -262,9 +269,11 @@ public class Job {
         nextStepAt = Collections.max(List.of(nextStepAt, time));
     }
 
-    Paging nextPage() {
-        int size = Math.min(Paging.MAX_LIMIT, 1 + rate / STEPS_PER_SECOND);
-        return new Paging(Math.max(1, size >> failedSteps), nextCursor);
+    Portion nextPortion(int maxItems) {
+        int size = Math.min(maxItems, 1 + rate / STEPS_PER_SECOND);
+        return failedSteps == 0
+                ? new Portion(size, MAX_STEP_BYTES, nextCursor)
+                : new Paging(Math.max(1, Math.min(size, Paging.MAX_LIMIT) >> failedSteps), nextCursor).toPortion();
     }
 
     /** Whether the next item has failed so often that it is to be skipped. */

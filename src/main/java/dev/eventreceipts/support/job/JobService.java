@@ -19,7 +19,10 @@ import org.springframework.stereotype.Service;
 @Service
 public class JobService {
 
-    /** How many steps {@link #startNow} runs at most. Five steps change up to 1,000 items in about half a second. */
+    /** How many items {@link #startNow} processes at most. */
+    private static final int ITEMS_IN_REQUEST = 1_000;
+
+    /** How many steps it runs at most. It needs several if the items are large, or far apart. */
     private static final int STEPS_IN_REQUEST = 5;
 
     /** How long {@link #startNow} keeps running steps that find few items. The job then continues in the background. */
@@ -86,16 +89,15 @@ public class JobService {
             UUID id = enqueue(request, 0, Job.MAX_RATE).id();
             Job added = repository.findLockedById(id).orElseThrow();
             added.postponeTo(added.createdAt().plus(HEAD_START));
-            jobRunner.runStep(added);
+            jobRunner.runStep(added, ITEMS_IN_REQUEST);
             return added;
         });
         Instant deadline = job.createdAt().plus(SEARCH_IN_REQUEST);
         for (int steps = 1; steps < STEPS_IN_REQUEST && !job.hasEnded(); steps++) {
-            boolean findsLittle = job.done() < (long) steps * Paging.MAX_LIMIT;
-            if (findsLittle && clock.instant().isAfter(deadline)) {
+            if (job.done() >= ITEMS_IN_REQUEST || clock.instant().isAfter(deadline)) {
                 break;
             }
-            jobRunner.runStepNow(job.id());
+            jobRunner.runStepNow(job.id(), ITEMS_IN_REQUEST - (int) job.done());
             job = repository.findById(job.id()).orElseThrow();
         }
         return job;

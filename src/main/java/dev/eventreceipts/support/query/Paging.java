@@ -46,6 +46,10 @@ public record Paging(
         return new Paging(limit, null);
     }
 
+    public Portion toPortion() {
+        return new Portion(size(), Search.MAX_PAYLOAD_BYTES, cursor);
+    }
+
     public int size() {
         return limit == null ? DEFAULT_LIMIT : limit;
     }

@@ -180,7 +180,12 @@ public final class Search<T> {
      * search has reached its time limit of half a second.
      */
     public Page<T> read(Paging paging) {
-        Page<Row> page = findRows(paging);
+        return read(paging.toPortion());
+    }
+
+    /** Like {@link #read(Paging)}, for the step of a job. */
+    public Page<T> read(Portion portion) {
+        Page<Row> page = findRows(portion);
         return new Page<>(load(page.items()), page.next());
     }
 
@@ -208,7 +213,7 @@ public final class Search<T> {
     }
 
     private Stream<List<Row>> pagesOfRows() {
-        Function<@Nullable String, Page<Row>> readAt = cursor -> findRows(new Paging(Paging.MAX_LIMIT, cursor));
+        Function<@Nullable String, Page<Row>> readAt = cursor -> findRows(new Paging(Paging.MAX_LIMIT, cursor).toPortion());
         return Stream.iterate(
                         Optional.of(readAt.apply(null)),
                         Optional::isPresent,
@@ -216,18 +221,18 @@ public final class Search<T> {
                 .map(page -> page.orElseThrow().items());
     }
 
-    private Page<Row> findRows(Paging paging) {
+    private Page<Row> findRows(Portion portion) {
         Deadline deadline = Deadline.after(TIME_LIMIT);
         List<Row> page = new ArrayList<>();
-        Position next = findStart(paging.cursor());
+        Position next = findStart(portion.cursor());
         do {
             Slice slice = slices.findAfter(next, direction);
-            Position lastRow = fill(page, paging.size(), slice, next);
+            Position lastRow = fill(page, portion, slice, next);
             next = lastRow != null ? lastRow : slice.end();
             if (next == null || isBeyondPeriod(next)) {
                 return new Page<>(page, null);
             }
-        } while (!isFull(page, paging.size()) && !deadline.hasPassed());
+        } while (!isFull(page, portion) && !deadline.hasPassed());
         return new Page<>(page, next.toString());
     }
 
@@ -250,15 +255,16 @@ public final class Search<T> {
      *
      * @return the position of the last row that was added; null if the slice has no more matching rows
      */
-    private @Nullable Position fill(List<Row> page, int size, Slice slice, Position start) {
+    private @Nullable Position fill(List<Row> page, Portion portion, Slice slice, Position start) {
+        int size = portion.size();
         Position last = start;
-        while (!isFull(page, size)) {
+        while (!isFull(page, portion)) {
             // If these rows have not filled the page, the next ones are probably small too.
             int measured = payload == null || page.size() >= PAYLOADS_MEASURED ? size : PAYLOADS_MEASURED;
             int wanted = Math.min(size - page.size(), measured);
             List<Row> rows = findRowsOf(slice, filter.and(isAfter(last)), wanted + 1);
             int added = 0;
-            while (added < Math.min(wanted, rows.size()) && !isFull(page, size)) {
+            while (added < Math.min(wanted, rows.size()) && !isFull(page, portion)) {
                 page.add(rows.get(added++));
             }
             if (added == rows.size()) {
@@ -269,14 +275,14 @@ public final class Search<T> {
         return last;
     }
 
-    private static boolean isFull(List<Row> page, int size) {
+    private static boolean isFull(List<Row> page, Portion portion) {
         long bytes = 0;
         long payloadBytes = 0;
         for (Row row : page) {
             bytes += row.bytes();
             payloadBytes += row.payloadBytes();
         }
-        return page.size() == size || bytes >= RowQuery.MAX_PAGE_BYTES || payloadBytes >= MAX_PAYLOAD_BYTES;
+        return page.size() == portion.size() || bytes >= RowQuery.MAX_PAGE_BYTES || payloadBytes >= portion.maxPayloadBytes();
     }
 
     /** Loads those rows of a page that were only measured. A row that has been deleted in between is left out. */

@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.replay;
 
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.fixtures.OnH2;
@@ -59,16 +60,20 @@ class DismissalIntegrationTests {
         }
 
         @Test
-        void manyRejectionsAreDismissedInBatches() {
-            deliverBatch(501, 3);
+        void dismissalInSeveralStepsIsOneActivityThatListsItsEvents() {
+            receiver.binary(ReceiverClient.newId(), ReceiverClient.data(4, "paid"));
+            deliverBatch(1_100, 3);
 
             Job job = dismissAll(source);
 
-            assertThat(job.state()).isEqualTo(Job.State.FINISHED);
-            assertThat(job.done()).isEqualTo(501);
-            assertThat(openRejections()).isEmpty();
-            assertThat(receiver.get("/audit?target=/rejections&limit=3").body().findValuesAsString("outcome"))
-                    .containsExactly("101 dismissed", "200 dismissed", "200 dismissed");
+            assertThat(job.done()).isEqualTo(1_000);
+            await().until(() -> openRejections().isEmpty());
+            assertThat(receiver.get("/audit?target=/rejections").body().findValuesAsString("outcome"))
+                    .containsOnlyOnce("1100 dismissed")
+                    .doesNotContain("1000 dismissed", "100 dismissed");
+            assertThat(receiver.get("/console/events?format=csv&activity=" + job.id()).text().lines().skip(1))
+                    .hasSize(1_100)
+                    .allMatch(row -> row.contains(source));
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.support.job;
 
+import dev.eventreceipts.support.query.Portion;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.fixtures.PostgresServer;
@@ -18,7 +19,7 @@ class JobRunnerIntegrationTests {
     private record Endless(String name, boolean stopsAConsumer, List<String> steps) implements JobKind<String> {
 
         @Override
-        public Step findNextStep(Job job, String selection, Paging paging) {
+        public Step findNextStep(Job job, String selection, Portion portion) {
             steps.add(selection);
             return new Step(List.of(), Position.BEGINNING.toString(), List::of);
         }

@@ -1,5 +1,6 @@
 package dev.eventreceipts.support.job;
 
+import dev.eventreceipts.support.query.Portion;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.support.query.Paging;
@@ -22,7 +23,7 @@ class JobTests {
 
         job.advance(stepOfOneItem(), List.of("done"), START);
 
-        assertThat(job.nextPage().cursor()).isEqualTo(CURSOR);
+        assertThat(job.nextPortion(Job.MAX_STEP).cursor()).isEqualTo(CURSOR);
         assertThat(job.isDue(START.plusMillis(499))).isFalse();
         assertThat(job.isDue(START.plusMillis(500))).isTrue();
     }
@@ -54,11 +55,11 @@ class JobTests {
         List<Integer> sizes = new ArrayList<>();
 
         while (!job.skipsNextItem()) {
-            sizes.add(job.nextPage().limit());
+            sizes.add(job.nextPortion(Job.MAX_STEP).size());
             job.countFailedStep(START);
         }
 
-        assertThat(sizes).containsExactly(200, 100, 50, 25, 12, 6, 3, 1, 1);
+        assertThat(sizes).containsExactly(1_000, 100, 50, 25, 12, 6, 3, 1, 1);
         assertThat(job.hasEnded()).isFalse();
     }
 
@@ -90,7 +91,7 @@ class JobTests {
         }
 
         @Override
-        public Step findNextStep(Job job, String selection, Paging paging) {
+        public Step findNextStep(Job job, String selection, Portion portion) {
             return stepOfOneItem();
         }
     }
