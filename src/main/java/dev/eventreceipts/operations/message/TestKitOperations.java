@@ -3,7 +3,7 @@ package dev.eventreceipts.operations.message;
 import dev.eventreceipts.operations.message.DecisionService.Command;
 import dev.eventreceipts.outbound.outbox.Decision;
 import dev.eventreceipts.outbound.outbox.DecisionStore;
-import dev.eventreceipts.outbound.outbox.MessageQueries;
+import dev.eventreceipts.outbound.outbox.OrderQueries;
 import dev.eventreceipts.outbound.outbox.MessageRepository;
 import dev.eventreceipts.outbound.outbox.MessageState;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
@@ -18,19 +18,19 @@ import org.springframework.stereotype.Component;
 @Component
 public class TestKitOperations {
 
-    private final MessageQueries messageQueries;
+    private final OrderQueries orderQueries;
     private final MessageRepository messages;
     private final DecisionStore decisionStore;
     private final DecisionService decisions;
     private final WorkerManager workers;
 
     TestKitOperations(
-            MessageQueries messageQueries,
+            OrderQueries orderQueries,
             MessageRepository messages,
             DecisionStore decisionStore,
             DecisionService decisions,
             WorkerManager workers) {
-        this.messageQueries = messageQueries;
+        this.orderQueries = orderQueries;
         this.messages = messages;
         this.decisionStore = decisionStore;
         this.decisions = decisions;
@@ -45,14 +45,14 @@ public class TestKitOperations {
         decisionStore.skipWait(waiting);
     }
 
-    /** See {@link MessageQueries#findBlocker}. */
+    /** See {@link OrderQueries#findBlocker}. */
     public Optional<OutboxMessage> findBlocker(UUID id) {
-        return messageQueries.findBlocker(id).flatMap(messages::findById);
+        return orderQueries.findBlocker(id).flatMap(messages::findById);
     }
 
-    /** See {@link MessageQueries#findHolder}. */
+    /** See {@link OrderQueries#findHolder}. */
     public Optional<UUID> findHolder(UUID id) {
-        return messageQueries.findHolder(id);
+        return orderQueries.findHolder(id);
     }
 
     /** Closes this instance's circuit breakers for the consumers of these messages, and wakes their workers. */

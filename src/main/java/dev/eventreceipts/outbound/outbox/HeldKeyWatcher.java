@@ -26,7 +26,7 @@ class HeldKeyWatcher {
     private static final int PAGE_SIZE = 10_000;
 
     /**
-     * Reads a page of the {@linkplain MessageUpdater#markAsHeld marks}. It returns the stale ones, and the last one.
+     * Reads a page of the {@linkplain OrderUpdater#markAsHeld marks}. It returns the stale ones, and the last one.
      */
     private static final String FIND_STALE = """
             select receipt, check_at, n, holder is null as is_stale from (
@@ -41,17 +41,17 @@ class HeldKeyWatcher {
 
     private final Database database;
     private final MessageQueries messageQueries;
-    private final MessageUpdater updates;
+    private final OrderUpdater orderUpdates;
 
     /** For each consumer with more than a page of held keys, where the next run continues. */
     private final Map<String, Instant> cursors = new HashMap<>();
 
     private record Mark(UUID message, Instant time, boolean endsPage, boolean isStale) {}
 
-    HeldKeyWatcher(Database database, MessageQueries messageQueries, MessageUpdater updates) {
+    HeldKeyWatcher(Database database, MessageQueries messageQueries, OrderUpdater orderUpdates) {
         this.database = database;
         this.messageQueries = messageQueries;
-        this.updates = updates;
+        this.orderUpdates = orderUpdates;
     }
 
     /** The race leaves a new mark, so each run reads the newest page, and one of the older ones in turn. */
@@ -83,7 +83,7 @@ class HeldKeyWatcher {
         List<UUID> stale =
                 marks.stream().filter(Mark::isStale).map(Mark::message).toList();
         if (!stale.isEmpty()) {
-            database.runInWriteTransaction(() -> updates.checkNow(stale));
+            database.runInWriteTransaction(() -> orderUpdates.checkNow(stale));
         }
         return marks.stream().filter(Mark::endsPage).map(Mark::time).findAny();
     }

@@ -21,8 +21,10 @@ public class MessageRetention implements FreeTexts {
     private final SqlWriter writer;
     private final JdbcTemplate jdbc;
     private final MessageUpdater updates;
+    private final OrderUpdater orderUpdates;
 
-    MessageRetention(Database database, JdbcTemplate jdbc, MessageUpdater updates) {
+    MessageRetention(Database database, JdbcTemplate jdbc, MessageUpdater updates, OrderUpdater orderUpdates) {
+        this.orderUpdates = orderUpdates;
         this.writer = database.shared();
         this.jdbc = jdbc;
         this.updates = updates;
@@ -108,6 +110,6 @@ public class MessageRetention implements FreeTexts {
                 SqlValues.ID,
                 SqlValues.ids(receipts));
         jdbc.update("delete from event_receipts_outbox where receipt = any(?)", SqlValues.ids(receipts));
-        updates.requestCheck(uncheckedKeys.stream());
+        orderUpdates.requestCheck(uncheckedKeys.stream());
     }
 }

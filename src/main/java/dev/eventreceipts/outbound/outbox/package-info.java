@@ -25,10 +25,10 @@
  *       next {@link MessageState}.
  *   <li>{@link DecisionStore} changes the messages that an operator has decided about.
  *   <li>{@link MessageRetention}: unfinished messages keep their events from expiring.
- *   <li>{@link MessageRepository}, {@link MessageQueries} and {@link ConsumerResultQueries} only read.
+ *   <li>{@link MessageRepository}, {@link MessageQueries}, {@link OrderQueries} and {@link ConsumerResultQueries} only read.
  * </ul>
  *
- * <p>Every update of a message is in {@link MessageUpdater}, which is private to this package.
+ * <p>Every update of a message is in {@link MessageUpdater} or {@link OrderUpdater}, which are private to this package.
  *
  * <h2>States and columns</h2>
  *

@@ -92,7 +92,7 @@ class UnknownBacklogIntegrationTests {
                                 .extracting(Poller.Range::consumer)
                                 .containsOnly("billing@1", "stock@1")),
                 query("findConsumers", 2_000, () -> messageQueries.findConsumers(MessageState.UNFINISHED)),
-                query("countWaiting", 100, () -> messageQueries.countWaiting(KEY)),
+                query("countWaiting", 100, () -> running.bean(OrderQueries.class).countWaiting(KEY)),
                 query(
                         "count of a large backlog",
                         ONE_COUNT,
@@ -119,7 +119,7 @@ class UnknownBacklogIntegrationTests {
         var database = running.bean(Database.class);
         OutboxStore.Lease lease = new StubTarget().leaseOf("billing@1", 16);
         return Stream.of(
-                update("requestCheck", 100, () -> updates.requestCheck(Stream.of(KEY))),
+                update("requestCheck", 100, () -> running.bean(OrderUpdater.class).requestCheck(Stream.of(KEY))),
                 update(
                         "lease",
                         100,
