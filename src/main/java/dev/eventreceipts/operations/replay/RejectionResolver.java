@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.replay;
 
+import dev.eventreceipts.operations.order.HoldScanner;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.ledger.LedgerQueries;
@@ -62,11 +63,9 @@ public class RejectionResolver {
     private final DatabaseClock clock;
 
     private final PauseService pauses;
-    private final PlaceTable places;
-    private final PlaceTable.Listener placeListener;
+    private final HoldScanner holds;
 
     private UUID lastChecked = START;
-    private @Nullable Place lastHolding;
 
     RejectionResolver(
             OpenRejectionTable openRejections,
@@ -77,11 +76,9 @@ public class RejectionResolver {
             ProducerRegistry producers,
             DatabaseClock clock,
             PauseService pauses,
-            PlaceTable places,
-            PlaceTable.Listener placeListener) {
-        this.placeListener = placeListener;
+            HoldScanner holds) {
         this.pauses = pauses;
-        this.places = places;
+        this.holds = holds;
         this.openRejections = openRejections;
         this.rejections = rejections;
         this.ledgerQueries = ledgerQueries;
@@ -97,37 +94,9 @@ public class RejectionResolver {
      */
     @Scheduled(fixedDelay = 5, timeUnit = TimeUnit.SECONDS)
     public synchronized void run() {
-        scan(this::nextHolding);
+        scan(holds::scanNextPage);
         check(openRejections.findIdsSince(clock.instant().minus(TIME_FOR_COPY)));
         scan(this::nextOpen);
-    }
-
-    private List<UUID> nextHolding() {
-        List<Place> page = places.findHoldingAfter(lastHolding, OpenRejectionTable.PAGE_SIZE);
-        lastHolding = page.isEmpty() ? null : page.getLast();
-        endHoldsOfRecorded(page);
-        return page.stream().map(Place::rejection).toList();
-    }
-
-    /**
-     * An event that its consumer has recorded holds no key, even if its rejection stays open because another version of
-     * it was rejected again.
-     */
-    private void endHoldsOfRecorded(List<Place> holding) {
-        Map<UUID, List<Recording>> byEvent = ledgerQueries.findRecordings(
-                holding.stream().map(Place::rejection).toList());
-        List<UUID> recorded = holding.stream()
-                .filter(place -> byEvent.getOrDefault(Ids.lowest(place.rejection()), List.of()).stream()
-                        .anyMatch(recording -> recording.consumer().equals(place.consumer())
-                                && recording.type().equals(place.type())))
-                .map(Place::rejection)
-                .toList();
-        if (!recorded.isEmpty()) {
-            database.runInWriteTransaction(() -> {
-                placeListener.beforeClosing(recorded);
-                places.giveUp(places.lockHolding(recorded));
-            });
-        }
     }
 
     private List<UUID> nextOpen() {

@@ -1,4 +1,4 @@
-package dev.eventreceipts.operations.replay;
+package dev.eventreceipts.operations.order;
 
 import dev.eventreceipts.support.query.Portion;
 import dev.eventreceipts.EventOrder;
