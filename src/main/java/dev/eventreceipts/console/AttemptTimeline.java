@@ -1,8 +1,8 @@
 package dev.eventreceipts.console;
 
 import dev.eventreceipts.console.EventTimeline.Step;
-import dev.eventreceipts.outbound.outbox.Failures;
-import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.outbound.attempt.Failures;
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.OutboxMessage.PastAttempt;
 import java.time.Instant;

@@ -11,7 +11,7 @@ import dev.eventreceipts.core.schema.JsonValues;
 import dev.eventreceipts.operations.message.DecisionService;
 import dev.eventreceipts.operations.search.EventHistoryService.History;
 import dev.eventreceipts.operations.search.EventRow;
-import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.OutboxMessage.PastAttempt;
 import dev.eventreceipts.outbound.outbox.OutcomeCounts;

@@ -1,6 +1,6 @@
 package dev.eventreceipts.test;
 
-import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.outbound.worker.AttemptEnded;
 import java.util.UUID;
 import java.util.function.BiFunction;

@@ -9,7 +9,7 @@ import dev.eventreceipts.operations.message.TestKitOperations;
 import dev.eventreceipts.operations.replay.RejectionResolver;
 import dev.eventreceipts.operations.search.EventHistoryService;
 import dev.eventreceipts.outbound.outbox.MessageRepository;
-import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.OutboxMessage.PastAttempt;
 import dev.eventreceipts.outbound.outbox.PauseService;

@@ -3,7 +3,7 @@ package dev.eventreceipts.test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.outbound.worker.AttemptEnded;
 import java.time.Duration;
 import java.util.List;

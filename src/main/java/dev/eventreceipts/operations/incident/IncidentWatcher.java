@@ -3,7 +3,7 @@ package dev.eventreceipts.operations.incident;
 import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.detection.IncidentDetector;
 import dev.eventreceipts.core.rejection.RejectionStored;
-import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.outbound.worker.AttemptEnded;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.host.Deadline;

@@ -10,7 +10,7 @@ import dev.eventreceipts.outbound.outbox.Decision;
 import dev.eventreceipts.outbound.outbox.MessageQueries;
 import dev.eventreceipts.outbound.outbox.MessageQueries.Explanation;
 import dev.eventreceipts.outbound.outbox.MessageRepository;
-import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.outbound.outbox.MessageView;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.PauseService;

@@ -11,7 +11,7 @@ import dev.eventreceipts.outbound.outbox.KeyRenewer.Renewal;
 import dev.eventreceipts.outbound.outbox.MessageQueries;
 import dev.eventreceipts.outbound.outbox.MessageQueries.Failure;
 import dev.eventreceipts.outbound.outbox.MessageQueries.Overdue;
-import dev.eventreceipts.outbound.outbox.MessageState;
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.outbound.outbox.OutcomeCounts;
 import dev.eventreceipts.outbound.outbox.PauseService;
 import dev.eventreceipts.outbound.worker.CircuitBreaker;

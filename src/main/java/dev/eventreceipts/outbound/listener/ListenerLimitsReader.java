@@ -1,7 +1,7 @@
 package dev.eventreceipts.outbound.listener;
 
 import dev.eventreceipts.WebhookListener;
-import dev.eventreceipts.outbound.outbox.Backoff;
+import dev.eventreceipts.outbound.attempt.Backoff;
 import dev.eventreceipts.outbound.sender.Handler.Limits;
 import java.time.Duration;
 import java.util.List;

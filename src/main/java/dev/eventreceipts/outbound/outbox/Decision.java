@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.support.database.Database;

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.outbound.attempt.AttemptResult;
 import dev.eventreceipts.core.trace.EventSpan;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.FreeTexts;
 import dev.eventreceipts.support.database.SqlValues;

@@ -1,5 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.outbound.attempt.MessageState;
+import dev.eventreceipts.outbound.attempt.AttemptResult;
 import static dev.eventreceipts.outbound.outbox.MessageUpdater.FINISH;
 import static dev.eventreceipts.outbound.outbox.MessageUpdater.RELEASE_KEY;
 import static dev.eventreceipts.outbound.outbox.MessageUpdater.updateIfSql;
@@ -7,7 +9,7 @@ import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.rejection.PlaceTable;
 import dev.eventreceipts.core.rejection.PlaceTable.Place;
 import dev.eventreceipts.core.rejection.RejectionStore;
-import dev.eventreceipts.outbound.outbox.AttemptResult.Outcome;
+import dev.eventreceipts.outbound.attempt.AttemptResult.Outcome;
 import dev.eventreceipts.outbound.outbox.KeyRenewer.Move;
 import dev.eventreceipts.outbound.outbox.LeaseQuota.Queue;
 import dev.eventreceipts.outbound.outbox.OutboxStore.Lease;

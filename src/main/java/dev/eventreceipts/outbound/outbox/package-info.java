@@ -21,8 +21,8 @@
  *       resolves it takes its place.
  *   <li>{@link KeyRenewer} moves unfinished messages to the keys of a changed contract.
  *   <li>{@link Poller} finds the consumers that have due messages.
- *   <li>{@link OutboxStore} leases messages, and stores each {@link Attempt}, whose {@link AttemptResult} decides the
- *       next {@link MessageState}.
+ *   <li>{@link OutboxStore} leases messages, and stores each {@link Attempt}, whose {@code AttemptResult} decides the
+ *       next {@code MessageState}.
  *   <li>{@link DecisionStore} changes the messages that an operator has decided about.
  *   <li>{@link MessageRetention}: unfinished messages keep their events from expiring.
  *   <li>{@link MessageRepository}, {@link MessageQueries}, {@link OrderQueries} and {@link ConsumerResultQueries} only read.

@@ -6,7 +6,7 @@ import dev.eventreceipts.core.contract.ConsumerContract;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.ledger.ReceiptView;
 import dev.eventreceipts.core.ledger.StoredReceipt;
-import dev.eventreceipts.outbound.outbox.AttemptResult;
+import dev.eventreceipts.outbound.attempt.AttemptResult;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.sender.TargetProperties.Body;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;

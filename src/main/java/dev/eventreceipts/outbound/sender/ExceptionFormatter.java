@@ -1,6 +1,6 @@
 package dev.eventreceipts.outbound.sender;
 
-import dev.eventreceipts.outbound.outbox.Failures;
+import dev.eventreceipts.outbound.attempt.Failures;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package dev.eventreceipts.outbound.sender;
 import dev.eventreceipts.NonRetryableEventException;
 import dev.eventreceipts.Receipt;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
-import dev.eventreceipts.outbound.outbox.Backoff;
+import dev.eventreceipts.outbound.attempt.Backoff;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.eventreceipts.outbound.sender;
 
-import dev.eventreceipts.outbound.outbox.AttemptResult;
+import dev.eventreceipts.outbound.attempt.AttemptResult;
 
 /** Whether a handler runs in the transaction that confirms its messages, with the words for each mode's results. */
 enum HandlerMode {

@@ -2,7 +2,7 @@ package dev.eventreceipts.outbound.sender;
 
 import dev.eventreceipts.core.cloudevent.Header;
 import dev.eventreceipts.core.ledger.MessagesRecorded;
-import dev.eventreceipts.outbound.outbox.AttemptResult;
+import dev.eventreceipts.outbound.attempt.AttemptResult;
 import dev.eventreceipts.support.host.Host;
 import java.util.List;
 import java.util.Map;

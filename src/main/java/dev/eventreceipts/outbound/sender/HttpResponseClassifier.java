@@ -1,10 +1,10 @@
 package dev.eventreceipts.outbound.sender;
 
-import dev.eventreceipts.outbound.outbox.AttemptResult;
-import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
-import dev.eventreceipts.outbound.outbox.AttemptResult.Outcome;
-import dev.eventreceipts.outbound.outbox.Backoff;
-import dev.eventreceipts.outbound.outbox.ResultCode;
+import dev.eventreceipts.outbound.attempt.AttemptResult;
+import dev.eventreceipts.outbound.attempt.AttemptResult.Availability;
+import dev.eventreceipts.outbound.attempt.AttemptResult.Outcome;
+import dev.eventreceipts.outbound.attempt.Backoff;
+import dev.eventreceipts.outbound.attempt.ResultCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;

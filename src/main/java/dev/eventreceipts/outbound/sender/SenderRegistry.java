@@ -8,7 +8,7 @@ import dev.eventreceipts.core.producer.ProviderSecretResolver;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.revision.ForwardContractSource;
 import dev.eventreceipts.outbound.outbox.OutboxStore;
-import dev.eventreceipts.outbound.outbox.Target;
+import dev.eventreceipts.outbound.attempt.Target;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
 import dev.eventreceipts.outbound.worker.Sender;
 import dev.eventreceipts.support.database.Database;

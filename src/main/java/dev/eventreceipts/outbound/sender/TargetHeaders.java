@@ -1,6 +1,6 @@
 package dev.eventreceipts.outbound.sender;
 
-import dev.eventreceipts.outbound.outbox.Failures;
+import dev.eventreceipts.outbound.attempt.Failures;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

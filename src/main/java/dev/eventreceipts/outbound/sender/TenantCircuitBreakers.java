@@ -1,7 +1,7 @@
 package dev.eventreceipts.outbound.sender;
 
-import dev.eventreceipts.outbound.outbox.AttemptResult;
-import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
+import dev.eventreceipts.outbound.attempt.AttemptResult;
+import dev.eventreceipts.outbound.attempt.AttemptResult.Availability;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

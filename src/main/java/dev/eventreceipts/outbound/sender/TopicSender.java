@@ -8,7 +8,7 @@ import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.producer.ProducerProperties.Topic;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.core.trace.EventSpan;
-import dev.eventreceipts.outbound.outbox.AttemptResult;
+import dev.eventreceipts.outbound.attempt.AttemptResult;
 import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;

@@ -1,6 +1,6 @@
 package dev.eventreceipts.outbound.worker;
 
-import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
+import dev.eventreceipts.outbound.attempt.AttemptResult.Availability;
 import dev.eventreceipts.outbound.outbox.LeaseQuota;
 import dev.eventreceipts.outbound.outbox.LeaseQuota.Queue;
 import java.time.Duration;

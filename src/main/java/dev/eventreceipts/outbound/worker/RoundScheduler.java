@@ -1,6 +1,6 @@
 package dev.eventreceipts.outbound.worker;
 
-import dev.eventreceipts.outbound.outbox.Failures;
+import dev.eventreceipts.outbound.attempt.Failures;
 import dev.eventreceipts.outbound.outbox.Sequencer;
 import java.sql.SQLTransientConnectionException;
 import java.time.Duration;

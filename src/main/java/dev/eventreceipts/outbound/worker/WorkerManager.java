@@ -7,7 +7,7 @@ import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.outbox.OutboxStore;
 import dev.eventreceipts.outbound.outbox.Poller;
 import dev.eventreceipts.outbound.outbox.Sequencer;
-import dev.eventreceipts.outbound.outbox.Target;
+import dev.eventreceipts.outbound.attempt.Target;
 import dev.eventreceipts.support.host.Deadline;
 import dev.eventreceipts.support.host.Host;
 import dev.eventreceipts.support.host.Schedulers;

@@ -23,7 +23,7 @@ import dev.eventreceipts.fixtures.RunningReceiver;
 import dev.eventreceipts.fixtures.WebServer;
 import dev.eventreceipts.operations.message.BacklogService;
 import dev.eventreceipts.operations.retention.ManualRetention;
-import dev.eventreceipts.outbound.outbox.Target;
+import dev.eventreceipts.outbound.attempt.Target;
 import dev.eventreceipts.outbound.worker.Sender;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -71,7 +71,7 @@ class DismissalIntegrationTests {
             assertThat(receiver.get("/audit?target=/rejections").body().findValuesAsString("outcome"))
                     .containsOnlyOnce("1100 dismissed")
                     .doesNotContain("1000 dismissed", "100 dismissed");
-            assertThat(receiver.get("/console/events.csv?activity=" + job.id()).text().lines().skip(1))
+            assertThat(receiver.get("/console/events?export=csv&activity=" + job.id()).text().lines().skip(1))
                     .hasSize(1_100)
                     .allMatch(row -> row.contains(source));
         }

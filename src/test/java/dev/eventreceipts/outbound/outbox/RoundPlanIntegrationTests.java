@@ -1,5 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.outbound.attempt.Target;
+import dev.eventreceipts.outbound.attempt.AttemptResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.core.revision.ContractDirectory;

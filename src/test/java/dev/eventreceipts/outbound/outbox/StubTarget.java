@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.outbound.attempt.Target;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;

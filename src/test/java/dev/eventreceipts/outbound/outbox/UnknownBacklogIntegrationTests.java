@@ -1,5 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
+import dev.eventreceipts.outbound.attempt.MessageState;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;

@@ -2,7 +2,7 @@ package dev.eventreceipts.outbound.sender;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.outbound.outbox.Failures;
+import dev.eventreceipts.outbound.attempt.Failures;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;

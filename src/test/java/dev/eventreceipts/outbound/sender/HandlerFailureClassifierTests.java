@@ -2,7 +2,7 @@ package dev.eventreceipts.outbound.sender;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.outbound.outbox.Backoff;
+import dev.eventreceipts.outbound.attempt.Backoff;
 import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
 import java.util.List;

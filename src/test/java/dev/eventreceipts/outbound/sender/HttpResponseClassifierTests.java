@@ -2,8 +2,8 @@ package dev.eventreceipts.outbound.sender;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.outbound.outbox.AttemptResult;
-import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
+import dev.eventreceipts.outbound.attempt.AttemptResult;
+import dev.eventreceipts.outbound.attempt.AttemptResult.Availability;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;

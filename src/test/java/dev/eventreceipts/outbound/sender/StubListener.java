@@ -1,6 +1,6 @@
 package dev.eventreceipts.outbound.sender;
 
-import dev.eventreceipts.outbound.outbox.Backoff;
+import dev.eventreceipts.outbound.attempt.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatException;
 
 import dev.eventreceipts.autoconfigure.SettingsBinder;
-import dev.eventreceipts.outbound.outbox.Failures;
+import dev.eventreceipts.outbound.attempt.Failures;
 import dev.eventreceipts.outbound.sender.TargetProperties.TargetSettings;
 import java.time.Duration;
 import java.util.List;

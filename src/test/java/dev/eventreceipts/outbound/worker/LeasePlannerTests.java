@@ -1,12 +1,12 @@
 package dev.eventreceipts.outbound.worker;
 
-import static dev.eventreceipts.outbound.outbox.AttemptResult.Availability.AVAILABLE;
-import static dev.eventreceipts.outbound.outbox.AttemptResult.Availability.UNAVAILABLE;
+import static dev.eventreceipts.outbound.attempt.AttemptResult.Availability.AVAILABLE;
+import static dev.eventreceipts.outbound.attempt.AttemptResult.Availability.UNAVAILABLE;
 import static dev.eventreceipts.outbound.outbox.LeaseQuota.Queue.NEW;
 import static dev.eventreceipts.outbound.outbox.LeaseQuota.Queue.RETRIES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
+import dev.eventreceipts.outbound.attempt.AttemptResult.Availability;
 import dev.eventreceipts.outbound.outbox.LeaseQuota;
 import dev.eventreceipts.outbound.outbox.LeaseQuota.Queue;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package dev.eventreceipts.outbound.outbox;
+package dev.eventreceipts.support.database;
 
 import java.time.Duration;
 import java.time.Instant;
@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * {@code pg_dump}, PostgreSQL keeps the index entries of all messages that were sent since, and a query from the
  * beginning of an index range reads them all. This class is not thread-safe.
  */
-final class Pacer {
+public final class Pacer {
 
     /** The interval between searches as a multiple of their duration, so that they take 0.5% of the time. */
     private static final int PAUSE_FACTOR = 200;
@@ -31,16 +31,16 @@ final class Pacer {
     private int oldest;
     private Instant dueAt;
 
-    Pacer(InstantSource clock) {
+    public Pacer(InstantSource clock) {
         this.clock = clock;
         this.dueAt = clock.instant();
     }
 
-    boolean isDue() {
+    public boolean isDue() {
         return !clock.instant().isBefore(dueAt);
     }
 
-    <T> T run(Supplier<T> search) {
+    public <T> T run(Supplier<T> search) {
         Instant start = clock.instant();
         T result = search.get();
         lastDurations[oldest] = Duration.between(start, clock.instant());

@@ -1,4 +1,4 @@
-package dev.eventreceipts.outbound.outbox;
+package dev.eventreceipts.outbound.attempt;
 
 import java.time.Duration;
 import java.util.Collections;
@@ -135,7 +135,7 @@ public record AttemptResult(
     }
 
     /** Whether the target may still be working on the message. */
-    boolean mayStillRun() {
+    public boolean mayStillRun() {
         return isAbandoned || (outcome == Outcome.UNKNOWN && !isReportedError(status));
     }
 

@@ -1,4 +1,4 @@
-package dev.eventreceipts.outbound.outbox;
+package dev.eventreceipts.outbound.attempt;
 
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Objects;

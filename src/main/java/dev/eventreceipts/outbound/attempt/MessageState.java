@@ -1,4 +1,4 @@
-package dev.eventreceipts.outbound.outbox;
+package dev.eventreceipts.outbound.attempt;
 
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.MessageTable;
@@ -36,12 +36,12 @@ public enum MessageState {
     public static final List<MessageState> FINISHED = List.of(CONFIRMED, DISMISSED, SUPERSEDED);
 
     /** The SQL condition for a message in one of the {@link #FINISHED} states. */
-    static final String IS_FINISHED_SQL = "(state in ('" + String.join("', '", namesOf(FINISHED)) + "'))";
+    public static final String IS_FINISHED_SQL = "(state in ('" + String.join("', '", namesOf(FINISHED)) + "'))";
 
     @EnumeratedValue
     private final String text = name().toLowerCase(Locale.ROOT);
 
-    static MessageState parse(String column) {
+    public static MessageState parse(String column) {
         return valueOf(column.toUpperCase(Locale.ROOT));
     }
 
@@ -68,7 +68,7 @@ public enum MessageState {
                 .toList();
     }
 
-    static List<String> namesOf(List<MessageState> states) {
+    public static List<String> namesOf(List<MessageState> states) {
         return states.stream().map(MessageState::toString).toList();
     }
 

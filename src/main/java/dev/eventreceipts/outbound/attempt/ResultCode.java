@@ -1,4 +1,4 @@
-package dev.eventreceipts.outbound.outbox;
+package dev.eventreceipts.outbound.attempt;
 
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +35,7 @@ public enum ResultCode {
         return value;
     }
 
-    boolean matches(@Nullable String stored) {
+    public boolean matches(@Nullable String stored) {
         return value.equals(stored);
     }
 }

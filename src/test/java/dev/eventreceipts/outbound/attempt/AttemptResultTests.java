@@ -1,9 +1,10 @@
-package dev.eventreceipts.outbound.outbox;
+package dev.eventreceipts.outbound.attempt;
 
+import dev.eventreceipts.outbound.attempt.AttemptResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.outbound.outbox.AttemptResult.Availability;
-import dev.eventreceipts.outbound.outbox.AttemptResult.Outcome;
+import dev.eventreceipts.outbound.attempt.AttemptResult.Availability;
+import dev.eventreceipts.outbound.attempt.AttemptResult.Outcome;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,5 +1,6 @@
-package dev.eventreceipts.outbound.outbox;
+package dev.eventreceipts.support.database;
 
+import dev.eventreceipts.support.database.Pacer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;
