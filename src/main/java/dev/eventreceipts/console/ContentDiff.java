@@ -66,14 +66,14 @@ final class ContentDiff {
     }
 
     /** Changed and unchanged lines have separate limits, so that a large payload cannot hide its only change. */
-    private void add(String place, JsonNode recorded, JsonNode rejected, @Nullable String field) {
+    private void add(String pointer, JsonNode recorded, JsonNode rejected, @Nullable String field) {
         if (recorded.isMissingNode() && rejected.isMissingNode()) {
             return;
         }
         Kind kind = classify(recorded, rejected, field != null);
         Line line = kind == Kind.CHANGED
-                ? new Line(place, showDifference(recorded, rejected), showDifference(rejected, recorded), kind, field)
-                : new Line(place, PayloadDiff.show(recorded), PayloadDiff.show(rejected), kind, field);
+                ? new Line(pointer, showDifference(recorded, rejected), showDifference(rejected, recorded), kind, field)
+                : new Line(pointer, PayloadDiff.show(recorded), PayloadDiff.show(rejected), kind, field);
         List<Line> lines = line.isChange() ? changed : unchanged;
         if (lines.size() < PayloadDiff.MAX_LINES) {
             lines.add(line);

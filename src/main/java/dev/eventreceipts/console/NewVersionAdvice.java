@@ -39,7 +39,7 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String
     /** The setting that the receiver needs to find the event's version; null if it needs none. */
     public @Nullable String setting() {
         StrayVersion stray = event.strayVersion();
-        return stray == null || stray.place() == StrayVersion.Place.TEXT ? null : stray.setting();
+        return stray == null || stray.origin() == StrayVersion.Origin.TEXT ? null : stray.setting();
     }
 
     /** The annotation of a second method. It repeats the listener's {@code from}, in which methods must not differ. */
@@ -133,7 +133,7 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String
         return Stream.concat(moved, converted).distinct().toList();
     }
 
-    /** An adapter for each of those fields. It has placeholders, because only a person knows the place and the unit. */
+    /** An adapter for each of those fields. It has placeholders, because only a person knows the pointer and the unit. */
     public String adapt() {
         List<String> fields = needsAdapters() ? fieldsToAdapt() : List.of(exampleField());
         return fields.stream()

@@ -1,6 +1,6 @@
 package dev.eventreceipts.test;
 
-import dev.eventreceipts.core.rejection.PlaceTable;
+import dev.eventreceipts.core.rejection.ArrivalTable;
 import dev.eventreceipts.operations.message.TestKitOperations;
 import dev.eventreceipts.operations.replay.DismissalService;
 import dev.eventreceipts.support.host.Deadline;
@@ -71,9 +71,9 @@ final class SentEventsCleaner implements TestExecutionListener {
     }
 
     private static void dismissHolding(TestedReceiver receiver, List<UUID> ids) {
-        List<UUID> holding = receiver.getBean(PlaceTable.class).findOpen(ids).stream()
-                .filter(place -> place.key() != null)
-                .map(PlaceTable.Place::rejection)
+        List<UUID> holding = receiver.getBean(ArrivalTable.class).findOpen(ids).stream()
+                .filter(arrival -> arrival.key() != null)
+                .map(ArrivalTable.Arrival::rejection)
                 .toList();
         if (!holding.isEmpty()) {
             receiver.getBean(DismissalService.class)

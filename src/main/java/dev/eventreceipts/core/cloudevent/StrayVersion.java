@@ -15,10 +15,10 @@ import tools.jackson.databind.node.MissingNode;
  * @param version an integer, or any other value as a string
  * @param name the member of the data, or the extension, that has the version
  */
-public record StrayVersion(JsonNode version, Place place, String name) {
+public record StrayVersion(JsonNode version, Origin origin, String name) {
 
     /** Where the version is. */
-    public enum Place {
+    public enum Origin {
         DATA,
         EXTENSION,
         /** In data that is JSON, although its media type is not. */
@@ -32,9 +32,9 @@ public record StrayVersion(JsonNode version, Place place, String name) {
 
     private static final Pattern FIRST = Pattern.compile("(?i)\\s*|v?0?1(\\.0+){0,2}");
 
-    /** The setting with which the receiver would find this version, if it is not in {@link Place#TEXT}. */
+    /** The setting with which the receiver would find this version, if it is not in {@link Origin#TEXT}. */
     public String setting() {
-        return "event-receipts.schema-version." + (place == Place.EXTENSION ? "extension=" : "pointer=/") + name;
+        return "event-receipts.schema-version." + (origin == Origin.EXTENSION ? "extension=" : "pointer=/") + name;
     }
 
     /**
@@ -53,19 +53,19 @@ public record StrayVersion(JsonNode version, Place place, String name) {
                 JsonNode value =
                         JsonNodeFactory.instance.stringNode(extension.getValue().toString());
                 if (!isFirst(value)) {
-                    return new StrayVersion(value, Place.EXTENSION, extension.getKey());
+                    return new StrayVersion(value, Origin.EXTENSION, extension.getKey());
                 }
             }
         }
         if (!event.json().isMissingNode()) {
-            return amongMembersOf(event.json(), Place.DATA);
+            return amongMembersOf(event.json(), Origin.DATA);
         }
         JsonNode text = event.data() != null && beginsAsObject(event.data()) ? parseText(event, event.data()) : null;
         if (text == null) {
             return null;
         }
         JsonNode named = text.at(rules.pointer());
-        StrayVersion other = isFirst(named) ? amongMembersOf(text, Place.TEXT) : null;
+        StrayVersion other = isFirst(named) ? amongMembersOf(text, Origin.TEXT) : null;
         return other != null ? other : inText(named, pointer);
     }
 
@@ -73,7 +73,7 @@ public record StrayVersion(JsonNode version, Place place, String name) {
         if (named.isMissingNode() || named.isNull()) {
             return null;
         }
-        return new StrayVersion(isFirst(named) ? ValidEvent.FIRST_VERSION : toVersion(named), Place.TEXT, pointer);
+        return new StrayVersion(isFirst(named) ? ValidEvent.FIRST_VERSION : toVersion(named), Origin.TEXT, pointer);
     }
 
     /** Unlike JSON, text may have a byte order mark, and letters that are not in UTF-8. */
@@ -95,10 +95,10 @@ public record StrayVersion(JsonNode version, Place place, String name) {
         return false;
     }
 
-    private static @Nullable StrayVersion amongMembersOf(JsonNode data, Place place) {
+    private static @Nullable StrayVersion amongMembersOf(JsonNode data, Origin origin) {
         for (Map.Entry<String, JsonNode> member : data.properties()) {
             if (MEMBER.matcher(member.getKey()).matches() && !isFirst(member.getValue())) {
-                return new StrayVersion(toVersion(member.getValue()), place, member.getKey());
+                return new StrayVersion(toVersion(member.getValue()), origin, member.getKey());
             }
         }
         return null;

@@ -295,7 +295,7 @@ public record AcceptedVersion(
     JsonNode read(ValidEvent event, boolean needsValues) {
         if (avro == null || event.data() == null || !AvroData.isAvro(event.datacontenttype())) {
             StrayVersion stray = event.strayVersion();
-            boolean namesOther = stray != null && stray.place() == StrayVersion.Place.TEXT && !covers(stray.version());
+            boolean namesOther = stray != null && stray.origin() == StrayVersion.Origin.TEXT && !covers(stray.version());
             return needsValues && !namesOther ? UnlabelledJson.read(event) : event.json();
         }
         if (avroId == null) {
@@ -314,13 +314,13 @@ public record AcceptedVersion(
     }
 
     /** A field's location in data of this version, whose adapter may have moved it. */
-    public JsonPointer placeOf(Field field, JsonNode data) {
-        return adapter(field.name()).map(Adapter::pointer).orElseGet(() -> field.placeIn(data));
+    public JsonPointer pointerOf(Field field, JsonNode data) {
+        return adapter(field.name()).map(Adapter::pointer).orElseGet(() -> field.pointerIn(data));
     }
 
     /** All locations at which data of this version may have a field. */
-    List<JsonPointer> placesOf(Field field) {
-        return adapter(field.name()).map(Adapter::pointer).map(List::of).orElseGet(field::places);
+    List<JsonPointer> pointersOf(Field field) {
+        return adapter(field.name()).map(Adapter::pointer).map(List::of).orElseGet(field::pointers);
     }
 
     /** The version as error messages show it, such as {@code 2 (2026-05-01)}. */

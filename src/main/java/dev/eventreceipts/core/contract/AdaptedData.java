@@ -38,7 +38,7 @@ public final class AdaptedData {
     /**
      * Returns a copy of the event whose data has each of the contract's fields at its declared pointer, with defaults
      * and converted values filled in. The recipient can then read all schema versions in the same way. Returns the same
-     * event if all values are already in place, or if the data is not JSON.
+     * event if all values are already where they belong, or if the data is not JSON.
      *
      * @param event as it was received, so that no value is converted twice
      * @param contract the active contract. If there is none, or it no longer accepts the event, the data is adapted as
@@ -101,31 +101,31 @@ public final class AdaptedData {
      * add an item to a list. It does replace a value at the location itself, which exists only if an adapter says that
      * this version has the field elsewhere.
      */
-    private static boolean canInsertDefault(JsonNode data, JsonPointer place) {
-        JsonPointer existing = place;
+    private static boolean canInsertDefault(JsonNode data, JsonPointer pointer) {
+        JsonPointer existing = pointer;
         while (data.at(existing).isMissingNode()) {
             existing = existing.head();
         }
-        return data.at(existing).isNull() || data.at(existing).isObject() || existing.equals(place);
+        return data.at(existing).isNull() || data.at(existing).isObject() || existing.equals(pointer);
     }
 
-    /** Returns the node with the value at this place. It creates missing parent objects and lists. */
-    private static JsonNode put(JsonNode node, JsonPointer place, JsonNode value) {
-        if (place.matches()) {
+    /** Returns the node with the value at this pointer. It creates missing parent objects and lists. */
+    private static JsonNode put(JsonNode node, JsonPointer pointer, JsonNode value) {
+        if (pointer.matches()) {
             return value;
         }
-        int index = place.getMatchingIndex();
+        int index = pointer.getMatchingIndex();
         if (index >= 0 && !node.isObject() && index < Math.max(MAX_INDEX, node.size())) {
             ArrayNode list = node instanceof ArrayNode given ? given : JsonNodeFactory.instance.arrayNode();
             while (list.size() <= index) {
                 list.addNull();
             }
-            list.set(index, put(list.get(index), place.tail(), value));
+            list.set(index, put(list.get(index), pointer.tail(), value));
             return list;
         }
         ObjectNode object = node instanceof ObjectNode given ? given : JsonNodeFactory.instance.objectNode();
-        String name = place.getMatchingProperty();
-        object.set(name, put(object.path(name), place.tail(), value));
+        String name = pointer.getMatchingProperty();
+        object.set(name, put(object.path(name), pointer.tail(), value));
         return object;
     }
 }

@@ -280,22 +280,22 @@ public record AvroSchema(@JsonValue JsonNode location, List<String> texts, Objec
          * Collects the logical type of each int, long, bytes and fixed value, by its path. A value without a logical
          * type is listed with its Avro type.
          */
-        private static void collect(Schema schema, String place, Map<String, String> types, Set<String> seen) {
+        private static void collect(Schema schema, String pointer, Map<String, String> types, Set<String> seen) {
             if (schema.getType() == Schema.Type.RECORD && !seen.add(schema.getFullName())) { // it may contain itself
                 return;
             }
             switch (schema.getType()) {
                 case RECORD ->
                     schema.getFields()
-                            .forEach(field -> collect(field.schema(), place + "/" + field.name(), types, seen));
-                case ARRAY -> collect(schema.getElementType(), place + "/0", types, seen);
-                case MAP -> collect(schema.getValueType(), place + "/*", types, seen);
-                case UNION -> schema.getTypes().forEach(type -> collect(type, place, types, seen));
+                            .forEach(field -> collect(field.schema(), pointer + "/" + field.name(), types, seen));
+                case ARRAY -> collect(schema.getElementType(), pointer + "/0", types, seen);
+                case MAP -> collect(schema.getValueType(), pointer + "/*", types, seen);
+                case UNION -> schema.getTypes().forEach(type -> collect(type, pointer, types, seen));
                 case BYTES, FIXED, INT, LONG -> {
                     LogicalType logical = schema.getLogicalType();
                     Integer scale = decimalScale(schema);
                     String name = logical == null ? "plain " + schema.getType().getName() : logical.getName();
-                    types.put(place, scale == null ? name : "a decimal with scale " + scale);
+                    types.put(pointer, scale == null ? name : "a decimal with scale " + scale);
                 }
                 default -> {}
             }

@@ -71,13 +71,13 @@ public interface Binding {
         return false;
     }
 
-    /** Whether the record may read places of the data that lie in none of the contract's fields. */
+    /** Whether the record may read pointers of the data that lie in none of the contract's fields. */
     default boolean readsOutsideFields() {
         return false;
     }
 
     /** A value, and its location in the data. */
-    record Found(JsonNode value, JsonPointer place) {}
+    record Found(JsonNode value, JsonPointer pointer) {}
 
     /**
      * @param value the record; null if there are violations, or the listener takes none

@@ -39,7 +39,7 @@ public final class BusinessKeyChange {
     }
 
     /**
-     * Finds a field of an unchanged business key that is read from another place. Its new values would be compared with
+     * Finds a field of an unchanged business key that is read from another pointer. Its new values would be compared with
      * the stored ones, so an event could count as the copy of an unrelated one.
      */
     public static Optional<String> findMovedField(ConsumerContract before, ConsumerContract after) {
@@ -86,9 +86,9 @@ public final class BusinessKeyChange {
                 .flatMap(field -> part.acceptedVersions().stream().map(version -> new Reading(field, version)));
     }
 
-    /** One common place is enough: alternative pointers declare that a value has only moved. */
+    /** One common pointer is enough: alternative pointers declare that a value has only moved. */
     private static boolean hasMoved(Reading old, Reading now) {
-        return Collections.disjoint(old.version.placesOf(old.field), now.version.placesOf(now.field));
+        return Collections.disjoint(old.version.pointersOf(old.field), now.version.pointersOf(now.field));
     }
 
     /** A further mapping changes no key, because events with an unmapped value were rejected. */

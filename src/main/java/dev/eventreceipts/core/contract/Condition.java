@@ -17,12 +17,12 @@ import tools.jackson.databind.node.StringNode;
 /**
  * One line of a contract's {@code when}, such as {@code /livemode=true} or {@code subject?!=test-*}.
  *
- * @param place a JSON Pointer into the data, or the name of an attribute
+ * @param operand a JSON Pointer into the data, or the name of an attribute
  * @param isOptional whether a {@code ?} before the operator says that the producer may omit the value
  * @param isNegated whether the value must differ. Null differs from every string
  * @param pattern the value as a string; {@code *} stands for any characters
  */
-public record Condition(String place, boolean isOptional, boolean isNegated, String pattern) {
+public record Condition(String operand, boolean isOptional, boolean isNegated, String pattern) {
 
     static final String ADVICE_ON_ALTERNATIVES =
             "To accept one of several values, test them with an if in the listener or the service";
@@ -33,7 +33,7 @@ public record Condition(String place, boolean isOptional, boolean isNegated, Str
      * A JSON Pointer or an attribute, an optional {@code ?}, {@code =} or {@code !=} but not {@code ==}, and a value.
      */
     private static final Pattern SYNTAX =
-            Pattern.compile("(?<place>/[^=]*?|[a-z0-9]+)\\s*(?<optional>\\?\\s*)?(?<not>!?)=(?!=)\\s*(?<pattern>.*)");
+            Pattern.compile("(?<operand>/[^=]*?|[a-z0-9]+)\\s*(?<optional>\\?\\s*)?(?<not>!?)=(?!=)\\s*(?<pattern>.*)");
 
     private static final Pattern RANGE = Pattern.compile("[^=]*[<>][\\s?]*=.*");
 
@@ -43,7 +43,7 @@ public record Condition(String place, boolean isOptional, boolean isNegated, Str
 
     /**
      * @throws InvalidContractException if the text is not a condition, or uses the syntax of another language, which
-     *     would count as part of the place or the value
+     *     would count as part of the operand or the value
      */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public static Condition parse(String text) {
@@ -54,13 +54,13 @@ public record Condition(String place, boolean isOptional, boolean isNegated, Str
         refuseIf(text.contains(" || "), "cannot contain ||. " + ADVICE_ON_ALTERNATIVES);
         Matcher parts = SYNTAX.matcher(text.strip());
         refuseIf(
-                !parts.matches() || parts.group("place").endsWith("!"),
+                !parts.matches() || parts.group("operand").endsWith("!"),
                 "must compare a JSON Pointer or an attribute with a value, as in /livemode=true or subject?!=test."
                         + " The operators are =, !=, ?= and ?!=");
-        String place = parts.group("place");
+        String operand = parts.group("operand");
         String pattern = parts.group("pattern");
         refuseIf(
-                (place + "/").contains("/*/"),
+                (operand + "/").contains("/*/"),
                 "has the step * in its pointer, but conditions cannot search lists or objects. " + ADVICE_ON_LISTS);
         refuseIf(
                 QUOTED.matcher(pattern).matches(),
@@ -69,9 +69,9 @@ public record Condition(String place, boolean isOptional, boolean isNegated, Str
         refuseIf(
                 pattern.equals("null"),
                 "cannot compare with null. Write %1$s!=* for a value that is null or absent, and %1$s=* for any other"
-                        .formatted(place));
+                        .formatted(operand));
         return new Condition(
-                place, parts.group("optional") != null, !parts.group("not").isEmpty(), pattern);
+                operand, parts.group("optional") != null, !parts.group("not").isEmpty(), pattern);
     }
 
     private static void refuseIf(boolean isWrong, String problem) {
@@ -80,10 +80,10 @@ public record Condition(String place, boolean isOptional, boolean isNegated, Str
 
     /** This condition with a {@code ?} before its operator. */
     Condition asOptional() {
-        return new Condition(place, true, isNegated, pattern);
+        return new Condition(operand, true, isNegated, pattern);
     }
 
-    /** Whether both conditions demand one exact value each, and no value can be both. Their places are not compared. */
+    /** Whether both conditions demand one exact value each, and no value can be both. Their operands are not compared. */
     boolean excludes(Condition other) {
         if (!demandsExactValue() || !other.demandsExactValue()) {
             return false;
@@ -100,13 +100,13 @@ public record Condition(String place, boolean isOptional, boolean isNegated, Str
         return !isNegated && !pattern.contains("*");
     }
 
-    /** Whether this condition looks at this place of the data, or at something below it. */
+    /** Whether this condition looks at this pointer of the data, or at something below it. */
     public boolean looksAt(JsonPointer pointer) {
-        return (place + "/").startsWith(pointer + "/");
+        return (operand + "/").startsWith(pointer + "/");
     }
 
     public boolean readsData() {
-        return place.startsWith("/");
+        return operand.startsWith("/");
     }
 
     /** Whether this condition only asks if there is a value, as {@code /coupon=*} and {@code /coupon!=*} do. */
@@ -165,6 +165,6 @@ public record Condition(String place, boolean isOptional, boolean isNegated, Str
     @JsonValue
     @Override
     public String toString() {
-        return place + (isOptional ? "?" : "") + (isNegated ? "!=" : "=") + pattern;
+        return operand + (isOptional ? "?" : "") + (isNegated ? "!=" : "=") + pattern;
     }
 }

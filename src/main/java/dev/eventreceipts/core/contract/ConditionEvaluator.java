@@ -52,17 +52,17 @@ record ConditionEvaluator(
         }
         FieldReference read = part.fieldOf(condition);
         JsonPointer pointer = read == null
-                ? JsonPointer.compile(condition.place())
-                : accepted.placeOf(read.field(), data).append(read.member());
-        List<JsonPointer> places = placesOf(read, pointer);
-        for (JsonPointer place : places) {
-            String need = DataForm.unmetNeed(event, data, place);
+                ? JsonPointer.compile(condition.operand())
+                : accepted.pointerOf(read.field(), data).append(read.member());
+        List<JsonPointer> pointers = pointersOf(read, pointer);
+        for (JsonPointer each : pointers) {
+            String need = DataForm.unmetNeed(event, data, each);
             if (need != null) {
                 return new Result(false, violation(condition, Reason.MISSING_DATA_FIELD, nameOf(condition), need));
             }
         }
-        for (JsonPointer place : places) {
-            JsonPointer list = listWithoutIndex(place);
+        for (JsonPointer each : pointers) {
+            JsonPointer list = listWithoutIndex(each);
             if (list != null && !condition.testsPresence()) {
                 String name =
                         read != null && read.member().matches() ? read.field().name() : nameOf(condition);
@@ -83,14 +83,14 @@ record ConditionEvaluator(
         if (!JsonValues.isAbsentOrNull(data.at(pointer))) {
             return null;
         }
-        boolean isField = read != null && JsonValues.isAbsentOrNull(data.at(accepted.placeOf(read.field(), data)));
-        List<JsonPointer> places = read != null && isField ? accepted.placesOf(read.field()) : List.of(pointer);
-        JsonPointer other = part.otherSpellingOf(places, accepted, data);
+        boolean isField = read != null && JsonValues.isAbsentOrNull(data.at(accepted.pointerOf(read.field(), data)));
+        List<JsonPointer> pointers = read != null && isField ? accepted.pointersOf(read.field()) : List.of(pointer);
+        JsonPointer other = part.otherSpellingOf(pointers, accepted, data);
         if (other == null) {
             return null;
         }
         String problem = isField
-                ? Spelling.describe(other, places)
+                ? Spelling.describe(other, pointers)
                 : "has no value, but %s is there. If that is the value, correct the condition. If it is another value, read it too"
                         .formatted(other);
         String name = read != null && isField ? read.field().name() : nameOf(condition);
@@ -98,28 +98,28 @@ record ConditionEvaluator(
                 .at(pointer.toString());
     }
 
-    /** Where the form of the data matters. A field that was not found may be hidden at any of its places. */
-    private List<JsonPointer> placesOf(@Nullable FieldReference read, JsonPointer pointer) {
-        return read == null || !data.at(accepted.placeOf(read.field(), data)).isMissingNode()
+    /** Where the form of the data matters. A field that was not found may be hidden at any of its pointers. */
+    private List<JsonPointer> pointersOf(@Nullable FieldReference read, JsonPointer pointer) {
+        return read == null || !data.at(accepted.pointerOf(read.field(), data)).isMissingNode()
                 ? List.of(pointer)
-                : accepted.placesOf(read.field());
+                : accepted.pointersOf(read.field());
     }
 
     /**
-     * The place of a list with items that a pointer enters by a name, as {@code /labels/name} does; null if there is
+     * The pointer of a list with items that a pointer enters by a name, as {@code /labels/name} does; null if there is
      * none. The value would otherwise count as omitted, although the items may have it.
      */
     private @Nullable JsonPointer listWithoutIndex(JsonPointer pointer) {
-        for (JsonPointer place = pointer; !place.matches(); place = place.head()) {
-            if (Condition.hasItems(data.at(place.head())) && !place.last().mayMatchElement()) {
-                return place.head();
+        for (JsonPointer each = pointer; !each.matches(); each = each.head()) {
+            if (Condition.hasItems(data.at(each.head())) && !each.last().mayMatchElement()) {
+                return each.head();
             }
         }
         return null;
     }
 
     private Result testAttribute(Condition condition) {
-        String name = condition.place();
+        String name = condition.operand();
         String text = event.attribute(name);
         JsonNode value = text == null ? MissingNode.getInstance() : StringNode.valueOf(text);
         if (condition.canTest(value)) {
@@ -133,12 +133,12 @@ record ConditionEvaluator(
     /** Tests a condition on a field that the consumer reads. The condition sees the same value as the consumer. */
     private Result testField(Condition condition, FieldReference read, JsonPointer pointer) {
         Field field = read.field();
-        JsonNode given = data.at(accepted.placeOf(field, data));
+        JsonNode given = data.at(accepted.pointerOf(field, data));
         JsonNode value = fieldReader.apply(field);
         // A default of null only makes a field optional, and no default makes it present.
         if (given.isMissingNode() && (value == null || value.isNull() || condition.testsPresence())) {
-            boolean isBelowNull = accepted.placesOf(field).stream()
-                    .anyMatch(place -> lookUp(data, place).isNull());
+            boolean isBelowNull = accepted.pointersOf(field).stream()
+                    .anyMatch(each -> lookUp(data, each).isNull());
             return testValue(condition, isBelowNull ? NullNode.getInstance() : given, field.name(), pointer);
         }
         if (value == null) {
@@ -175,7 +175,7 @@ record ConditionEvaluator(
         if (!result.filters() || !isRequired || condition.isOptional() || condition.testsPresence()) {
             return result;
         }
-        JsonPointer pointer = accepted.placeOf(field, data);
+        JsonPointer pointer = accepted.pointerOf(field, data);
         String problem = "needs a value at %s, but this required field is null".formatted(pointer);
         return reject(condition, Reason.INVALID_DATA_FIELD, field.name(), pointer, problem);
     }
@@ -237,6 +237,6 @@ record ConditionEvaluator(
 
     /** The name in the reason for a value that is no field, such as {@code missing-data-label/name}. */
     private static String nameOf(Condition condition) {
-        return condition.place().substring(1);
+        return condition.operand().substring(1);
     }
 }

@@ -15,18 +15,18 @@ final class ContractChecks {
     private ContractChecks() {}
 
     /** @param problem what is wrong and what is allowed, if the condition does not hold */
-    static void require(boolean condition, String place, String problem) {
+    static void require(boolean condition, String location, String problem) {
         if (!condition) {
-            throw new InvalidContractException(place, problem);
+            throw new InvalidContractException(location, problem);
         }
     }
 
     /** Requires a name to be non-blank text that can be stored, because names become part of reasons, keys and URLs. */
-    static void name(String place, String name) {
-        require(name != null && !name.isBlank(), place, "is missing");
+    static void name(String location, String name) {
+        require(name != null && !name.isBlank(), location, "is missing");
         require(
                 AttributeSyntax.isText(name),
-                place,
+                location,
                 "must have no control characters, noncharacters and lone surrogates");
     }
 
@@ -40,9 +40,9 @@ final class ContractChecks {
     }
 
     /** @param list null if the key is missing, which means an empty list */
-    static <T> List<T> copyOf(String place, @Nullable List<T> list) {
+    static <T> List<T> copyOf(String location, @Nullable List<T> list) {
         int empty = list == null ? -1 : new ArrayList<>(list).indexOf(null);
-        require(empty < 0, place + "/" + empty, "must not be empty");
+        require(empty < 0, location + "/" + empty, "must not be empty");
         return list == null ? List.of() : List.copyOf(list);
     }
 }

@@ -64,7 +64,7 @@ record ContractDocument(
         return accepts != null ? accepts : AcceptedVersion.fromNames(ContractChecks.copyOf("/versions", versions));
     }
 
-    /** @throws InvalidContractException with a place in the later document, unless both can be parts of one contract */
+    /** @throws InvalidContractException with a location in the later document, unless both can be parts of one contract */
     static void checkTogether(ConsumerContract earlier, ConsumerContract later) {
         ContractChecks.require(
                 later.id().equals(earlier.id()),
@@ -93,10 +93,10 @@ record ContractDocument(
                 "names a field that only some documents read. Add the field to the reads of each document");
     }
 
-    private static void requireSame(String place, @Nullable Object earlier, @Nullable Object later) {
+    private static void requireSame(String location, @Nullable Object earlier, @Nullable Object later) {
         ContractChecks.require(
                 Objects.equals(earlier, later),
-                place,
+                location,
                 "must be the same in all documents of a file, because they are one consumer. Repeat it in each document");
     }
 }

@@ -64,23 +64,23 @@ public record ContractPart(
         }
     }
 
-    private static void checkAdapter(String place, AcceptedVersion version, Adapter adapter, List<Field> reads) {
+    private static void checkAdapter(String location, AcceptedVersion version, Adapter adapter, List<Field> reads) {
         List<String> names = reads.stream().map(Field::name).toList();
         ContractChecks.require(
                 names.contains(adapter.field()),
-                place + "/field",
+                location + "/field",
                 "must be one of the fields that the consumer reads: " + String.join(", ", names));
         Field field = reads.get(names.indexOf(adapter.field()));
         ContractChecks.require(
                 adapter.multiply() == null || field.type().includes(IntNode.valueOf(1)),
-                place + "/multiply",
+                location + "/multiply",
                 "needs a field of the type integer or number, but %s has the type %s"
                         .formatted(field.name(), field.type()));
         for (int i = 0; i < adapter.values().size(); i++) {
             JsonNode to = adapter.values().get(i).to();
             ContractChecks.require(
                     field.allows(to, version.version()) && JsonValues.isStorable(to),
-                    place + "/values/" + i + "/to",
+                    location + "/values/" + i + "/to",
                     "must be %s, not %s".formatted(field.expectation(version.version()), to));
         }
     }
@@ -115,8 +115,8 @@ public record ContractPart(
     record FieldReference(Field field, JsonPointer member) {}
 
     /**
-     * Finds the field that a condition's pointer refers to. The pointer may be any place that the field has in any
-     * version, or lie below such a place. The longest place wins. If two fields have the same place, because a version
+     * Finds the field that a condition's pointer refers to. The pointer may be any pointer that the field has in any
+     * version, or lie below such a pointer. The longest pointer wins. If two fields have the same pointer, because a version
      * has swapped them, a field's own pointers win over those of adapters.
      *
      * @return null if the consumer reads no field there, or if the condition tests an attribute
@@ -126,11 +126,11 @@ public record ContractPart(
         if (!condition.readsData()) {
             return null;
         }
-        String pointer = condition.place();
-        Map<String, Field> byPlace = listFieldsByPlace();
-        for (JsonPointer place = JsonPointer.compile(pointer); place != null; place = place.head()) {
-            Field field = byPlace.get(place.toString());
-            String member = pointer.substring(place.length());
+        String operand = condition.operand();
+        Map<String, Field> byPointer = listFieldsByPointer();
+        for (JsonPointer pointer = JsonPointer.compile(operand); pointer != null; pointer = pointer.head()) {
+            Field field = byPointer.get(pointer.toString());
+            String member = operand.substring(pointer.length());
             if (field != null && (member.isEmpty() || field.type().hasMembers())) {
                 return new FieldReference(field, JsonPointer.compile(member));
             }
@@ -138,30 +138,30 @@ public record ContractPart(
         return null;
     }
 
-    private Map<String, Field> listFieldsByPlace() {
-        Map<String, Field> byPlace = new HashMap<>();
+    private Map<String, Field> listFieldsByPointer() {
+        Map<String, Field> byPointer = new HashMap<>();
         for (Field field : reads) {
-            byPlace.putIfAbsent(field.pointer().toString(), field);
+            byPointer.putIfAbsent(field.pointer().toString(), field);
         }
         for (Field field : reads) {
-            field.otherPointers().forEach(place -> byPlace.putIfAbsent(place.toString(), field));
+            field.otherPointers().forEach(pointer -> byPointer.putIfAbsent(pointer.toString(), field));
         }
         for (Field field : reads) {
             for (AcceptedVersion version : accepts) {
                 version.adapter(field.name())
                         .map(Adapter::pointer)
-                        .filter(place -> !wouldCaptureSiblings(field, place))
-                        .ifPresent(place -> byPlace.putIfAbsent(place.toString(), field));
+                        .filter(pointer -> !wouldCaptureSiblings(field, pointer))
+                        .ifPresent(pointer -> byPointer.putIfAbsent(pointer.toString(), field));
             }
         }
-        return byPlace;
+        return byPointer;
     }
 
     /**
      * If a version moves the object {@code /body/order} to {@code /body}, {@code /body/mode} is still no member of it.
      */
-    private static boolean wouldCaptureSiblings(Field field, JsonPointer place) {
-        return field.type().hasMembers() && field.pointer().toString().startsWith(place + "/");
+    private static boolean wouldCaptureSiblings(Field field, JsonPointer pointer) {
+        return field.type().hasMembers() && field.pointer().toString().startsWith(pointer + "/");
     }
 
     /** @throws InvalidContractException if no event can meet the conditions */
@@ -170,7 +170,7 @@ public record ContractPart(
             Condition condition = when.get(i);
             for (Condition earlier : when.subList(0, i)) {
                 ContractChecks.require(
-                        !condition.excludes(earlier) || !haveSamePlace(earlier, condition),
+                        !condition.excludes(earlier) || !haveSameOperand(earlier, condition),
                         "/when/" + i,
                         "has both %s and %s, which no event can meet, because all conditions must hold. %s"
                                 .formatted(earlier, condition, Condition.ADVICE_ON_ALTERNATIVES));
@@ -188,21 +188,21 @@ public record ContractPart(
         }
     }
 
-    private boolean haveSamePlace(Condition one, Condition other) {
+    private boolean haveSameOperand(Condition one, Condition other) {
         FieldReference read = fieldOf(one);
-        return read == null ? one.place().equals(other.place()) : read.equals(fieldOf(other));
+        return read == null ? one.operand().equals(other.operand()) : read.equals(fieldOf(other));
     }
 
     /**
      * Finds an unread member that may be an absent value in another {@link Spelling}.
      *
-     * @param absent the places at which the value could be
+     * @param absent the pointers at which the value could be
      * @return null if there is none
      */
     @Nullable
     JsonPointer otherSpellingOf(List<JsonPointer> absent, AcceptedVersion version, JsonNode data) {
-        for (JsonPointer place : absent) {
-            JsonPointer member = Spelling.variantOf(data, place, each -> looksAt(each, version));
+        for (JsonPointer pointer : absent) {
+            JsonPointer member = Spelling.variantOf(data, pointer, each -> looksAt(each, version));
             if (member != null) {
                 return member;
             }
@@ -213,8 +213,8 @@ public record ContractPart(
     private boolean looksAt(JsonPointer member, AcceptedVersion version) {
         return when.stream().anyMatch(condition -> condition.looksAt(member))
                 || reads.stream()
-                        .flatMap(field -> version.placesOf(field).stream())
-                        .anyMatch(place -> (place + "/").startsWith(member + "/"));
+                        .flatMap(field -> version.pointersOf(field).stream())
+                        .anyMatch(pointer -> (pointer + "/").startsWith(member + "/"));
     }
 
     /** Whether this part looks at an event's data: for a field, a {@code when} condition or a JSON Schema. */

@@ -102,7 +102,7 @@ public record Field(
         return new Field(name, type, pointer, List.of(), List.of(), null, null, null);
     }
 
-    private static void checkValue(String place, Type type, JsonNode value) {
+    private static void checkValue(String location, Type type, JsonNode value) {
         String hint = "";
         if (type == Type.STRING) {
             hint = "; put it in quotes";
@@ -110,7 +110,7 @@ public record Field(
             hint = "; write it without quotes";
         }
         ContractChecks.require(
-                type.includes(value), place, "must be %s, not %s%s".formatted(withArticle(type), value, hint));
+                type.includes(value), location, "must be %s, not %s%s".formatted(withArticle(type), value, hint));
     }
 
     static JsonPointer pointerTo(String member) {
@@ -118,12 +118,12 @@ public record Field(
     }
 
     /** The field's location in this data. */
-    public JsonPointer placeIn(JsonNode data) {
-        return choosePlace(places(), data);
+    public JsonPointer pointerIn(JsonNode data) {
+        return choosePointer(pointers(), data);
     }
 
     /** The field's pointer, followed by its other pointers. */
-    public List<JsonPointer> places() {
+    public List<JsonPointer> pointers() {
         return Stream.concat(Stream.of(pointer), otherPointers.stream()).toList();
     }
 
@@ -131,13 +131,13 @@ public record Field(
      * Chooses among a field's alternative pointers. Returns the first at which the data has a value other than null, or
      * else the first at which it has null, or else the first pointer.
      */
-    public static JsonPointer choosePlace(List<JsonPointer> places, JsonNode data) {
+    public static JsonPointer choosePointer(List<JsonPointer> pointers, JsonNode data) {
         List<JsonPointer> present =
-                places.stream().filter(place -> !data.at(place).isMissingNode()).toList();
+                pointers.stream().filter(pointer -> !data.at(pointer).isMissingNode()).toList();
         return present.stream()
-                .filter(place -> !data.at(place).isNull())
+                .filter(pointer -> !data.at(pointer).isNull())
                 .findFirst()
-                .orElse(present.isEmpty() ? places.getFirst() : present.getFirst());
+                .orElse(present.isEmpty() ? pointers.getFirst() : present.getFirst());
     }
 
     /** The default for a schema version; null if that version must have the field. */

@@ -11,16 +11,16 @@ final class ForgottenChecks {
 
     private ForgottenChecks() {}
 
-    /** @throws InvalidContractException with a place that begins with the index of a document */
+    /** @throws InvalidContractException with a location that begins with the index of a document */
     static void requireNone(List<ContractPart> parts) {
         for (int older = 0; older < parts.size(); older++) {
             ContractPart other = parts.get(older);
             boolean hasChecks =
                     !other.when().isEmpty() || other.accepts().stream().anyMatch(each -> each.schema() != null);
             for (int newer = 0; hasChecks && newer < parts.size(); newer++) {
-                String place = "/" + newer + "/when";
+                String location = "/" + newer + "/when";
                 parts.get(newer).findWhenForgottenSince(other).ifPresent(problem -> {
-                    throw new InvalidContractException(place, problem);
+                    throw new InvalidContractException(location, problem);
                 });
                 requireSchemas(parts, older, newer);
             }

@@ -318,6 +318,6 @@ public record Ordering(
         return new Violation(
                 field.value().isNull() ? Reason.MISSING_DATA_FIELD : Reason.INVALID_DATA_FIELD,
                 name,
-                "%s orders by %s, which must be %s.".formatted(consumer, field.place(), expectation));
+                "%s orders by %s, which must be %s.".formatted(consumer, field.pointer(), expectation));
     }
 }

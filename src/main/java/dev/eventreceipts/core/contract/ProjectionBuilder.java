@@ -116,12 +116,12 @@ final class ProjectionBuilder {
 
     private void read(Field field, ValidEvent event) {
         Adapter adapter = accepted.adapter(field.name()).orElse(null);
-        JsonPointer pointer = accepted.placeOf(field, data);
+        JsonPointer pointer = accepted.pointerOf(field, data);
         JsonNode given = data.at(pointer);
         String need = DataForm.unmetNeed(event, data, pointer);
         if (need == null && JsonValues.isAbsentOrNull(given) && field.defaultFor(version) != null) {
-            JsonPointer other = part.otherSpellingOf(accepted.placesOf(field), accepted, data);
-            need = other == null ? null : Spelling.describe(other, accepted.placesOf(field));
+            JsonPointer other = part.otherSpellingOf(accepted.pointersOf(field), accepted, data);
+            need = other == null ? null : Spelling.describe(other, accepted.pointersOf(field));
         }
         if (need != null) {
             reject(Reason.MISSING_DATA_FIELD, field, pointer, need);
@@ -219,8 +219,8 @@ final class ProjectionBuilder {
     }
 
     private void reject(Reason reason, Field field, JsonPointer pointer, String problem) {
-        String place = pointer.matches() ? "the whole data" : pointer.toString();
-        report(new Violation(reason, field.name(), "%s reads %s, which %s.".formatted(contract.id(), place, problem)));
+        String name = pointer.matches() ? "the whole data" : pointer.toString();
+        report(new Violation(reason, field.name(), "%s reads %s, which %s.".formatted(contract.id(), name, problem)));
     }
 
     /** Adds a violation, unless a condition has already reported the same value. */

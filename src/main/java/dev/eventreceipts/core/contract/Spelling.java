@@ -53,12 +53,12 @@ public final class Spelling {
     /**
      * Explains a result of {@link #variantOf} for a field, as the end of a sentence about that field.
      *
-     * @param places all places of the field
+     * @param pointers all pointers of the field
      */
-    static String describe(JsonPointer other, List<JsonPointer> places) {
-        String absent = places.stream()
+    static String describe(JsonPointer other, List<JsonPointer> pointers) {
+        String absent = pointers.stream()
                 .map(JsonPointer::toString)
-                .filter(place -> isSameName(prefixOf(place, other), other.toString()))
+                .filter(pointer -> isSameName(prefixOf(pointer, other), other.toString()))
                 .findFirst()
                 .orElse(other.toString());
         String corrected = other + absent.substring(prefixOf(absent, other).length());
@@ -68,10 +68,10 @@ public final class Spelling {
                 .formatted(other, corrected, other.last().getMatchingProperty());
     }
 
-    /** As many steps of a place as the other pointer has. */
-    private static String prefixOf(String place, JsonPointer other) {
+    /** As many steps of a pointer as the other pointer has. */
+    private static String prefixOf(String pointer, JsonPointer other) {
         int steps = other.toString().split("/", -1).length;
-        return Stream.of(place.split("/", -1)).limit(steps).collect(Collectors.joining("/"));
+        return Stream.of(pointer.split("/", -1)).limit(steps).collect(Collectors.joining("/"));
     }
 
     /**

@@ -27,7 +27,7 @@ public sealed interface Verdict {
      *     all. An event that fails a condition is <em>filtered</em>: it gets a receipt without values, and is not
      *     delivered
      * @param readValues the values that are hashed to tell a duplicate from a known id with different content; null if
-     *     the event is filtered, and the places of those values are unknown
+     *     the event is filtered, and the pointers of those values are unknown
      * @param value the listener's record; null if the consumer has none
      */
     record Accepted(
@@ -73,7 +73,7 @@ public sealed interface Verdict {
      * All that a consumer can read of an event's data.
      *
      * @param values the values of the fields that the consumer declares, or the whole data. For a filtered event, they
-     *     are the unconverted values at the places of the fields and the conditions
+     *     are the unconverted values at the pointers of the fields and the conditions
      * @param isWholeData whether the values are the whole data, because the consumer declares no fields or reads the
      *     body itself
      */

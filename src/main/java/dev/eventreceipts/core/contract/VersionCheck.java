@@ -59,7 +59,7 @@ record VersionCheck(String consumer, ValidEvent event, List<AcceptedVersion> ver
 
     private Violation explain(StrayVersion stray) {
         String version = StringUtils.truncate(stray.version().toString());
-        if (stray.place() == StrayVersion.Place.TEXT) {
+        if (stray.origin() == StrayVersion.Origin.TEXT) {
             return new Violation(
                     Reason.INVALID_DATA_FIELD,
                     "datacontenttype",
@@ -76,13 +76,13 @@ record VersionCheck(String consumer, ValidEvent event, List<AcceptedVersion> ver
         } else if (assumed != null && assumed.declaresUri()) {
             otherwise = "If it is none, let the producer send the dataschema " + assumed.dataschema();
         }
-        String place = (stray.place() == StrayVersion.Place.DATA ? "/" : "the extension ") + stray.name();
+        String origin = (stray.origin() == StrayVersion.Origin.DATA ? "/" : "the extension ") + stray.name();
         return new Violation(
                 Reason.SCHEMA_VERSION_NOT_ACCEPTED,
                 ("%s would read the event as version 1, but %s is %s. If that is its schema version, let the producer"
                                 + " send it in the extension schemaversion. Or set %s, which replaces the present name for"
                                 + " all producers of CloudEvents. %s.")
-                        .formatted(consumer, place, version, stray.setting(), otherwise));
+                        .formatted(consumer, origin, version, stray.setting(), otherwise));
     }
 
     private Violation explainUnknownVersion() {

@@ -101,12 +101,12 @@ final class DuplicateRule {
             return false;
         }
         Condition unmet = Condition.parse(filteredBy);
-        String value = candidate.event().attribute(unmet.place());
+        String value = candidate.event().attribute(unmet.operand());
         if (unmet.holdsForAttribute(value)) {
             return true;
         }
         // The condition has changed since, and only the stored extension shows whether the event has changed too.
-        Object recorded = RecordedEvent.parseExtensions(receipt.extensions()).get(unmet.place());
+        Object recorded = RecordedEvent.parseExtensions(receipt.extensions()).get(unmet.operand());
         return recorded != null && !recorded.toString().equals(value);
     }
 

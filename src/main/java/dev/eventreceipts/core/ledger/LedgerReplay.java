@@ -91,13 +91,13 @@ public class LedgerReplay {
                 .toList();
     }
 
-    private List<NewMessage> messagesOf(Candidate.Valid candidate, int place) {
+    private List<NewMessage> messagesOf(Candidate.Valid candidate, int batchIndex) {
         Instant arrivedAt = Objects.requireNonNullElseGet(candidate.arrivedAt(), clock::instant);
         List<NewMessage> messages = new ArrayList<>();
         for (Verdict.Accepted verdict : candidate.acceptances()) {
             if (verdict.deliverTo() != null) {
                 messages.add(
-                        new NewMessage(candidate.receiptId(verdict), verdict, candidate.event(), arrivedAt, place));
+                        new NewMessage(candidate.receiptId(verdict), verdict, candidate.event(), arrivedAt, batchIndex));
             }
         }
         return messages;

@@ -118,13 +118,13 @@ final class LenientListReader {
     }
 
     /** Returns the first token of the value at a pointer; null if there is none. */
-    private static @Nullable JsonToken moveTo(JsonPointer place, JsonParser parser) {
-        if (parser.nextToken() != JsonToken.START_OBJECT || place.matches()) {
-            return place.matches() ? parser.currentToken() : null;
+    private static @Nullable JsonToken moveTo(JsonPointer pointer, JsonParser parser) {
+        if (parser.nextToken() != JsonToken.START_OBJECT || pointer.matches()) {
+            return pointer.matches() ? parser.currentToken() : null;
         }
         for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-            if (place.matchesProperty(name)) {
-                return moveTo(place.tail(), parser);
+            if (pointer.matchesProperty(name)) {
+                return moveTo(pointer.tail(), parser);
             }
             parser.nextToken();
             parser.skipChildren();

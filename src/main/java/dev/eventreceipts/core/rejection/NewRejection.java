@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param offeredTo the consumers that subscribe to the event's type; each gets a receipt or a rejection of its own
  * @param firstSeenAt when the input was first delivered, which determines its position in a replay
  * @param tombstoneIds the ids under which an erasure may have left a tombstone for the input, besides {@code id}
- * @param place null unless the event keeps its place in a consumer's strict order
+ * @param arrival null unless the event keeps its arrival in a consumer's strict order
  */
 public record NewRejection(
         UUID id,
@@ -29,7 +29,7 @@ public record NewRejection(
         List<String> offeredTo,
         Instant firstSeenAt,
         List<UUID> tombstoneIds,
-        PlaceTable.@Nullable NewPlace place) {
+        ArrivalTable.@Nullable NewArrival arrival) {
 
     /**
      * Computes the rejection id for a valid event: one that a consumer rejects, or to whose type no consumer
@@ -54,7 +54,7 @@ public record NewRejection(
                 provider.stableExtensionsBesideData());
     }
 
-    public NewRejection withPlace(PlaceTable.NewPlace kept) {
+    public NewRejection withArrival(ArrivalTable.NewArrival kept) {
         return new NewRejection(
                 id, details, event, schemaVersion, delivery, offeredTo, firstSeenAt, tombstoneIds, kept);
     }

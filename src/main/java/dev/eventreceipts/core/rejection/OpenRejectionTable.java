@@ -31,7 +31,7 @@ public class OpenRejectionTable {
             select id, seen from event_receipts_rejection where id = any(?) and (resolution = 'open') is true
             order by id for update""";
 
-    private static final String CLOSE = "closed_at = current_timestamp, " + PlaceTable.RELEASE;
+    private static final String CLOSE = "closed_at = current_timestamp, " + ArrivalTable.RELEASE;
 
     /**
      * The time is a subquery, because Citus restricts how an update combines {@code current_timestamp} with columns.
@@ -42,7 +42,7 @@ public class OpenRejectionTable {
 
     private final SqlWriter writer;
     private final JdbcTemplate jdbc;
-    private final PlaceTable.Listener placeListener;
+    private final ArrivalTable.Listener arrivalListener;
 
     /**
      * When an input was last rejected.
@@ -56,8 +56,8 @@ public class OpenRejectionTable {
             String reason,
             Instant at) {}
 
-    OpenRejectionTable(Database database, PlaceTable.Listener placeListener) {
-        this.placeListener = placeListener;
+    OpenRejectionTable(Database database, ArrivalTable.Listener arrivalListener) {
+        this.arrivalListener = arrivalListener;
         this.writer = database.shared();
         this.jdbc = writer.jdbc();
     }
@@ -113,7 +113,7 @@ public class OpenRejectionTable {
         List<Rejection> unchanged = receipts.keySet().stream()
                 .filter(each -> counts.contains(Map.entry(each.id(), each.count())))
                 .toList();
-        placeListener.beforeClosing(ids);
+        arrivalListener.beforeClosing(ids);
         writer.update(
                 new Rows<>(TABLE, unchanged, "id", Rejection::id)
                         .column(
@@ -140,7 +140,7 @@ public class OpenRejectionTable {
     /** Closes rejections as dismissed, and returns the ids of those that were open. */
     public List<UUID> dismiss(List<UUID> ids) {
         List<UUID> open = lockOpenByIds(ids);
-        placeListener.beforeClosing(open);
+        arrivalListener.beforeClosing(open);
         jdbc.update(
                 "update event_receipts_rejection set resolution = 'dismissed', " + CLOSE + " where id = any(?)",
                 SqlValues.ids(open));

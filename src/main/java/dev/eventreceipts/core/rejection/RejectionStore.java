@@ -214,7 +214,7 @@ public class RejectionStore {
                 pipeline.send();
                 storeRowByRow(writer, rejections, now);
             }
-            PlaceTable.dateNewPlaces(pipeline, rejections);
+            ArrivalTable.dateNewArrivals(pipeline, rejections);
             return takeBackErased(pipeline, rejections);
         });
         return erased.get();
@@ -337,7 +337,7 @@ public class RejectionStore {
     }
 
     private Rows<NewRejection> toRows(List<NewRejection> rejections, Instant now) {
-        return PlaceTable.withPlaces(new Rows<>(TABLE, rejections, "id", NewRejection::id))
+        return ArrivalTable.withArrivals(new Rows<>(TABLE, rejections, "id", NewRejection::id))
                 .timeColumn("first_seen_at", NewRejection::firstSeenAt)
                 // Inserted with its final value, so that a following COUNT_DELIVERY changes no index.
                 .timeColumn("last_seen_at", each -> each.lastSeenAt(now))

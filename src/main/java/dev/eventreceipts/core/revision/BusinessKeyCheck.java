@@ -11,7 +11,7 @@ import org.springframework.stereotype.Component;
 
 /**
  * Demands a higher result version for a {@link BusinessKeyChange}, so that nobody makes one by accident, and refuses a
- * field of the key that keeps its name but reads another place. Startup, a reload of the files and {@code POST
+ * field of the key that keeps its name but reads another pointer. Startup, a reload of the files and {@code POST
  * /contracts/check} all ask this class.
  */
 @Component
@@ -58,7 +58,7 @@ class BusinessKeyCheck implements LocalContractRegistry.HistoryCheck {
     private Optional<String> findProblem(Declaration declaration, ConsumerContract last, History history) {
         ConsumerContract contract = declaration.contract();
         String nextVersion = Declaration.formatResultVersion(last.resultVersion() + 1L, declaration.isListener());
-        String bothPlaces = declaration.isListener() ? "@At({\"<new>\", \"<old>\"})" : "pointer and other-pointers";
+        String bothPointers = declaration.isListener() ? "@At({\"<new>\", \"<old>\"})" : "pointer and other-pointers";
         // The stored keys outlive a revision with another key or mode.
         return history.revisions().reversed().stream()
                 .filter(revision -> contract.skipsCopies() && !revision.isEnd())
@@ -66,7 +66,7 @@ class BusinessKeyCheck implements LocalContractRegistry.HistoryCheck {
                 .filter(earlier -> Objects.equals(earlier.order(), contract.order()))
                 .findFirst()
                 .flatMap(earlier -> BusinessKeyChange.findMovedField(earlier, contract))
-                .map(field -> MOVED.formatted(contract.id(), field, bothPlaces, nextVersion))
+                .map(field -> MOVED.formatted(contract.id(), field, bothPointers, nextVersion))
                 .or(() -> BusinessKeyChange.find(last, contract)
                         .filter(_ -> contract.resultVersion() <= last.resultVersion())
                         .map(change -> PROBLEM.formatted(contract.id(), change, nextVersion)));

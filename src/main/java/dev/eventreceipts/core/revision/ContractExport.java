@@ -81,7 +81,7 @@ public record ContractExport(List<String> listeners, Map<String, String> files) 
             ConsumerContract contract = ContractYaml.readListener(text, budget);
             return new Declaration(contract, text, "the listener " + contract.id(), true);
         } catch (InvalidContractException e) {
-            throw new InvalidContractException("A listener in " + FILE_NAME + ", " + e.place(), e.problem());
+            throw new InvalidContractException("A listener in " + FILE_NAME + ", " + e.location(), e.problem());
         }
     }
 }

@@ -153,26 +153,26 @@ final class SchemaCompiler {
 
     private final class ReferenceValidator extends AbstractKeywordValidator {
 
-        private final Part place;
+        private final Part referrer;
         private final SchemaDraft draft;
         private final Reference reference;
 
         private @Nullable Schema target;
         private boolean isDynamic;
 
-        ReferenceValidator(ReferenceKeyword keyword, JsonNode declared, SchemaLocation location, Part place) {
+        ReferenceValidator(ReferenceKeyword keyword, JsonNode declared, SchemaLocation location, Part referrer) {
             super(keyword, declared, location);
-            this.place = place;
+            this.referrer = referrer;
             this.draft = keyword.draft;
             this.reference = Reference.parse(declared.asString(""));
         }
 
         void link(SchemaResolver resolver) {
-            if (!place.node().isString()) {
-                throw place.invalid("a reference must be text. In YAML, put it in quotes, because # starts a comment");
+            if (!referrer.node().isString()) {
+                throw referrer.invalid("a reference must be text. In YAML, put it in quotes, because # starts a comment");
             }
-            Part part = resolver.resolve(place, reference);
-            SchemaRecognizer.checkApiPart(part, place);
+            Part part = resolver.resolve(referrer, reference);
+            SchemaRecognizer.checkApiPart(part, referrer);
             target = compilePart(part, draft);
             isDynamic = !getKeyword().equals("$ref") && part.equals(dynamicAnchor(part));
         }

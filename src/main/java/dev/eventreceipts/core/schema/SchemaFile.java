@@ -34,7 +34,7 @@ public final class SchemaFile {
     private static final Set<String> DATA = Set.of("const", "enum", "default", "example", "examples");
 
     /**
-     * A place in a file.
+     * A location in a file.
      *
      * @param resource the pointer to the nearest enclosing schema that has an {@code $id}. Fragments start there
      * @param base the URI against which references are resolved
@@ -101,8 +101,8 @@ public final class SchemaFile {
         return text;
     }
 
-    static InvalidContractException unusable(String place, String problem) {
-        return new InvalidContractException("", ("cannot be used: " + place + ": " + problem).replaceAll("\\R", " "));
+    static InvalidContractException unusable(String location, String problem) {
+        return new InvalidContractException("", ("cannot be used: " + location + ": " + problem).replaceAll("\\R", " "));
     }
 
     /** Parses the file if that has not happened yet, and returns whether it is valid JSON or YAML. */
@@ -147,14 +147,14 @@ public final class SchemaFile {
         return root.path("asyncapi").isValueNode() ? "http://json-schema.org/draft-07/schema" : "";
     }
 
-    private void index(JsonNode node, Part place, boolean hasNames, boolean isData) {
+    private void index(JsonNode node, Part location, boolean hasNames, boolean isData) {
         if (node.isArray()) {
             for (int i = 0; i < node.size(); i++) {
-                index(node.get(i), place.child(Integer.toString(i)), false, isData);
+                index(node.get(i), location.child(Integer.toString(i)), false, isData);
             }
         } else if (node.isObject()) {
-            boolean isApiRoot = place.pointer().isEmpty() && !place.dialect().isEmpty();
-            Part part = hasNames || isData || isApiRoot ? place : register(node, place);
+            boolean isApiRoot = location.pointer().isEmpty() && !location.dialect().isEmpty();
+            Part part = hasNames || isData || isApiRoot ? location : register(node, location);
             memory.spendMemory(ENTRY_BYTES + part.pointer().length());
             objects.put(node, part);
             node.forEachEntry((name, value) -> index(
@@ -165,21 +165,21 @@ public final class SchemaFile {
         }
     }
 
-    /** Records the identifier and the anchors of a schema, and returns its place with the base URI that it sets. */
-    private Part register(JsonNode schema, Part place) {
-        String dialect = stringAt(schema, "$schema", place.dialect());
+    /** Records the identifier and the anchors of a schema, and returns its location with the base URI that it sets. */
+    private Part register(JsonNode schema, Part location) {
+        String dialect = stringAt(schema, "$schema", location.dialect());
         if (dialect.contains("draft-0") && schema.has("$ref") && !schema.has("$schema")) {
-            return place; // Up to draft 7, whatever stands beside $ref is ignored.
+            return location; // Up to draft 7, whatever stands beside $ref is ignored.
         }
         // Jackson's generator names no draft, and refers to nested schemas by ids with this prefix.
         boolean isFromJackson = stringAt(schema, "id", "").startsWith("urn:jsonschema:");
         boolean mayBeDraft4 = dialect.contains("draft-04")
-                || (dialect.isEmpty() && (place.pointer().isEmpty() || isFromJackson));
+                || (dialect.isEmpty() && (location.pointer().isEmpty() || isFromJackson));
         // $id also counts in draft 4, because publishers such as Google use it there.
         Reference id = Reference.parse(stringAt(schema, "$id", mayBeDraft4 ? stringAt(schema, "id", "") : ""));
         Part part = id.address().isEmpty()
-                ? new Part(this, place.pointer(), place.resource(), place.base(), dialect)
-                : new Part(this, place.pointer(), place.pointer(), id.resolveAgainst(place.base()), dialect);
+                ? new Part(this, location.pointer(), location.resource(), location.base(), dialect)
+                : new Part(this, location.pointer(), location.pointer(), id.resolveAgainst(location.base()), dialect);
         if (!id.address().isEmpty()) {
             memory.spendMemory(2L * ENTRY_BYTES + part.base().length());
             Set.copyOf(List.of(part.base(), id.address())).forEach(name -> ids.add(name, part));
@@ -229,7 +229,7 @@ public final class SchemaFile {
         return List.copyOf(dynamicAnchors.values());
     }
 
-    /** The place of an object of this file. */
+    /** The location of an object of this file. */
     Part partOf(JsonNode object) {
         return Objects.requireNonNull(objects.get(object));
     }

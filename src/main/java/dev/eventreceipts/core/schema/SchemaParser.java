@@ -79,7 +79,7 @@ final class SchemaParser {
             // Jackson names its own classes and settings in parentheses.
             String problem = e.getOriginalMessage().replaceAll(" \\([^(]*(`|Feature).*", "");
             throw SchemaFile.unusable(
-                    at == null ? path : place(path, at.getLineNr(), at.getColumnNr()), problem + ". Correct the JSON");
+                    at == null ? path : location(path, at.getLineNr(), at.getColumnNr()), problem + ". Correct the JSON");
         } catch (NumberFormatException _) {
             throw SchemaFile.unusable(path, "a number is out of range. Correct the JSON");
         }
@@ -100,11 +100,11 @@ final class SchemaParser {
             memory.releaseMemory(nodes * YAML_NODE_BYTES);
             return root;
         } catch (MarkedYamlEngineException e) {
-            String place = e.getProblemMark()
-                    .map(mark -> place(path, mark.getLine() + 1, mark.getColumn() + 1))
+            String location = e.getProblemMark()
+                    .map(mark -> location(path, mark.getLine() + 1, mark.getColumn() + 1))
                     .orElse(path);
             String problem = (Objects.toString(e.getContext(), "") + " " + e.getProblem()).strip();
-            throw SchemaFile.unusable(place, problem + ". Correct the YAML");
+            throw SchemaFile.unusable(location, problem + ". Correct the YAML");
         } catch (YamlEngineException e) {
             throw SchemaFile.unusable(path, e.getMessage() + ". Correct the YAML");
         } catch (RuntimeException | StackOverflowError _) { // A file that nobody uses must not stop the others.
@@ -142,7 +142,7 @@ final class SchemaParser {
         return nodes;
     }
 
-    private static String place(String path, int line, int column) {
+    private static String location(String path, int line, int column) {
         return "%s, line %s, column %s".formatted(path, line, column);
     }
 

@@ -54,7 +54,7 @@ final class SchemaResolver {
         return select(whole, whole, reference.fragment());
     }
 
-    /** Finds the target of a {@code $ref} that is written at the given place. */
+    /** Finds the target of a {@code $ref} that is written at the given location. */
     Part resolve(Part from, Reference reference) {
         Part resource = reference.address().isEmpty() ? from : findResource(from, reference);
         return select(from, resource, reference.fragment());

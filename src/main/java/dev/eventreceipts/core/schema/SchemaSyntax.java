@@ -61,35 +61,35 @@ final class SchemaSyntax {
     }
 
     /** Removes what the metaschema should not see, and checks the patterns, which the metaschema cannot do. */
-    private static void prepare(JsonNode node, Part place) {
+    private static void prepare(JsonNode node, Part location) {
         for (int i = 0; node.isArray() && i < node.size(); i++) {
-            prepare(node.get(i), place.child(Integer.toString(i)));
+            prepare(node.get(i), location.child(Integer.toString(i)));
         }
         if (node instanceof ObjectNode schema) {
             schema.remove(UNCHECKED);
             if (schema.path("required").isArray() && schema.path("required").isEmpty()) { // Only draft 4 forbids it.
                 schema.remove("required");
             }
-            checkPattern(schema.path("pattern").asString(""), place.child("pattern"));
+            checkPattern(schema.path("pattern").asString(""), location.child("pattern"));
             for (String pattern : schema.path("patternProperties").propertyNames()) {
-                checkPattern(pattern, place.child("patternProperties").child(pattern));
+                checkPattern(pattern, location.child("patternProperties").child(pattern));
             }
             schema.forEachEntry((keyword, value) -> {
                 if (WITH_SCHEMAS.contains(keyword)) {
-                    prepare(value, place.child(keyword));
+                    prepare(value, location.child(keyword));
                 } else if (SchemaFile.SCHEMAS_BY_NAME.contains(keyword)) {
                     value.forEachEntry(
-                            (name, each) -> prepare(each, place.child(keyword).child(name)));
+                            (name, each) -> prepare(each, location.child(keyword).child(name)));
                 }
             });
         }
     }
 
-    private static void checkPattern(String pattern, Part place) {
+    private static void checkPattern(String pattern, Part location) {
         try {
             SchemaPattern.compile(pattern);
         } catch (PatternSyntaxException e) {
-            throw place.invalid(
+            throw location.invalid(
                     "the regular expression cannot be compiled (%s). Rewrite it".formatted(e.getDescription()));
         }
     }

@@ -3,7 +3,7 @@ package dev.eventreceipts.operations.message;
 import dev.eventreceipts.core.detection.Finding;
 import dev.eventreceipts.core.detection.IncidentDetector;
 import dev.eventreceipts.core.detection.IncidentKind;
-import dev.eventreceipts.core.rejection.PlaceTable;
+import dev.eventreceipts.core.rejection.ArrivalTable;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.outbound.outbox.Cause;
 import dev.eventreceipts.outbound.outbox.KeyRenewer;
@@ -65,7 +65,7 @@ class MessageDetector implements IncidentDetector {
     private final DatabaseClock clock;
     private final PauseService pauses;
     private final Database database;
-    private final PlaceTable places;
+    private final ArrivalTable arrivals;
     private final KeyRenewer keyRenewer;
 
     /**
@@ -94,10 +94,10 @@ class MessageDetector implements IncidentDetector {
             DatabaseClock clock,
             PauseService pauses,
             Database database,
-            PlaceTable places,
+            ArrivalTable arrivals,
             KeyRenewer keyRenewer) {
         this.keyRenewer = keyRenewer;
-        this.places = places;
+        this.arrivals = arrivals;
         this.messageQueries = messageQueries;
         this.missingTargets = missingTargets;
         this.contracts = contracts;
@@ -217,7 +217,7 @@ class MessageDetector implements IncidentDetector {
     private Optional<Overdue> findOldestOverdue(Symptoms symptoms, boolean isFailing) {
         Instant before = symptoms.now().minus(OVERDUE);
         List<Overdue> found = messageQueries.findOverdue(symptoms.consumer(), before);
-        Set<UUID> catchingUp = places.findReleasedSince(
+        Set<UUID> catchingUp = arrivals.findReleasedSince(
                 before,
                 found.stream()
                         .flatMap(message -> Stream.ofNullable(message.waitsInKey()))

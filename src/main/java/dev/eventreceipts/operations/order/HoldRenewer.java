@@ -9,7 +9,7 @@ import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.inbound.delivery.ValidationService;
-import dev.eventreceipts.outbound.outbox.PlaceKeeper;
+import dev.eventreceipts.outbound.outbox.ArrivalKeeper;
 import dev.eventreceipts.support.query.Conditions;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +26,7 @@ class HoldRenewer {
     private final ValidationService validation;
     private final ContractRegistry contracts;
     private final LedgerQueries ledgerQueries;
-    private final PlaceKeeper placeKeeper;
+    private final ArrivalKeeper arrivalKeeper;
 
     HoldRenewer(
             RejectionRepository rejections,
@@ -34,13 +34,13 @@ class HoldRenewer {
             ValidationService validation,
             ContractRegistry contracts,
             LedgerQueries ledgerQueries,
-            PlaceKeeper placeKeeper) {
+            ArrivalKeeper arrivalKeeper) {
         this.rejections = rejections;
         this.openRejections = openRejections;
         this.validation = validation;
         this.contracts = contracts;
         this.ledgerQueries = ledgerQueries;
-        this.placeKeeper = placeKeeper;
+        this.arrivalKeeper = arrivalKeeper;
     }
 
     /** Renews the holds of some of the consumer's rejections, in the caller's write transaction. */
@@ -53,9 +53,9 @@ class HoldRenewer {
                 .filter(contract -> contract.order() != null && !contract.skipsCopies())
                 .ifPresent(contract -> {
                     if (contract.isStrict()) {
-                        placeKeeper.renewHolds(readKeys(open, contract));
+                        arrivalKeeper.renewHolds(readKeys(open, contract));
                     } else {
-                        placeKeeper.endHolds(open);
+                        arrivalKeeper.endHolds(open);
                     }
                 });
     }
@@ -65,7 +65,7 @@ class HoldRenewer {
         Map<Rejection, UUID> keys = new HashMap<>();
         for (Rejection rejection : rejections.findBy(
                 Conditions.<Rejection>idIn(ids), query -> query.project("input").all())) {
-            // If the event was recorded before this input was rejected, its message has the place.
+            // If the event was recorded before this input was rejected, its message has the arrival.
             if (recordings.getOrDefault(Ids.lowest(rejection.id()), List.of()).stream()
                     .filter(recording -> recording.consumer().equals(contract.id()))
                     .anyMatch(recording -> !recording.follows(contract.id(), rejection.firstSeenAt()))) {

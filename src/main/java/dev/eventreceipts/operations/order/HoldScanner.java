@@ -8,8 +8,8 @@ import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.OpenRejectionTable;
 import dev.eventreceipts.core.rejection.OpenRejectionTable.LastRejection;
-import dev.eventreceipts.core.rejection.PlaceTable;
-import dev.eventreceipts.core.rejection.PlaceTable.Place;
+import dev.eventreceipts.core.rejection.ArrivalTable;
+import dev.eventreceipts.core.rejection.ArrivalTable.Arrival;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.outbound.outbox.PauseService;
@@ -33,44 +33,44 @@ import org.springframework.stereotype.Component;
 @Component
 public class HoldScanner {
 
-    private final PlaceTable places;
-    private final PlaceTable.Listener placeListener;
+    private final ArrivalTable arrivals;
+    private final ArrivalTable.Listener arrivalListener;
     private final LedgerQueries ledgerQueries;
     private final Database database;
-    private @Nullable Place lastHolding;
+    private @Nullable Arrival lastHolding;
 
-    HoldScanner(PlaceTable places, PlaceTable.Listener placeListener, LedgerQueries ledgerQueries, Database database) {
-        this.places = places;
-        this.placeListener = placeListener;
+    HoldScanner(ArrivalTable arrivals, ArrivalTable.Listener arrivalListener, LedgerQueries ledgerQueries, Database database) {
+        this.arrivals = arrivals;
+        this.arrivalListener = arrivalListener;
         this.ledgerQueries = ledgerQueries;
         this.database = database;
     }
 
     /** Returns the rejections of the next page; none after the last page, and then it begins again. */
     public List<UUID> scanNextPage() {
-        List<Place> page = places.findHoldingAfter(lastHolding, OpenRejectionTable.PAGE_SIZE);
+        List<Arrival> page = arrivals.findHoldingAfter(lastHolding, OpenRejectionTable.PAGE_SIZE);
         lastHolding = page.isEmpty() ? null : page.getLast();
         endHoldsOfRecorded(page);
-        return page.stream().map(Place::rejection).toList();
+        return page.stream().map(Arrival::rejection).toList();
     }
 
     /**
      * An event that its consumer has recorded holds no key, even if its rejection stays open because another version of
      * it was rejected again.
      */
-    private void endHoldsOfRecorded(List<Place> holding) {
+    private void endHoldsOfRecorded(List<Arrival> holding) {
         Map<UUID, List<Recording>> byEvent = ledgerQueries.findRecordings(
-                holding.stream().map(Place::rejection).toList());
+                holding.stream().map(Arrival::rejection).toList());
         List<UUID> recorded = holding.stream()
-                .filter(place -> byEvent.getOrDefault(Ids.lowest(place.rejection()), List.of()).stream()
-                        .anyMatch(recording -> recording.consumer().equals(place.consumer())
-                                && recording.type().equals(place.type())))
-                .map(Place::rejection)
+                .filter(arrival -> byEvent.getOrDefault(Ids.lowest(arrival.rejection()), List.of()).stream()
+                        .anyMatch(recording -> recording.consumer().equals(arrival.consumer())
+                                && recording.type().equals(arrival.type())))
+                .map(Arrival::rejection)
                 .toList();
         if (!recorded.isEmpty()) {
             database.runInWriteTransaction(() -> {
-                placeListener.beforeClosing(recorded);
-                places.giveUp(places.lockHolding(recorded));
+                arrivalListener.beforeClosing(recorded);
+                arrivals.giveUp(arrivals.lockHolding(recorded));
             });
         }
     }

@@ -2,7 +2,7 @@ package dev.eventreceipts.operations.order;
 
 import dev.eventreceipts.support.query.Portion;
 import dev.eventreceipts.EventOrder;
-import dev.eventreceipts.core.rejection.PlaceTable;
+import dev.eventreceipts.core.rejection.ArrivalTable;
 import dev.eventreceipts.core.revision.ContractChanged;
 import dev.eventreceipts.core.revision.Revision;
 import dev.eventreceipts.core.revision.RevisionFence;
@@ -41,7 +41,7 @@ class KeyRenewalJobKind implements JobKind<KeyRenewalJobKind.Renewal> {
     private final PauseService pauses;
     private final Sequencer sequencer;
     private final KeyRenewer keyRenewer;
-    private final PlaceTable places;
+    private final ArrivalTable arrivals;
     private final HoldRenewer holdRenewer;
     private final RevisionFence fence;
 
@@ -53,7 +53,7 @@ class KeyRenewalJobKind implements JobKind<KeyRenewalJobKind.Renewal> {
             PauseService pauses,
             Sequencer sequencer,
             KeyRenewer keyRenewer,
-            PlaceTable places,
+            ArrivalTable arrivals,
             HoldRenewer holdRenewer,
             RevisionFence fence) {
         this.fence = fence;
@@ -61,7 +61,7 @@ class KeyRenewalJobKind implements JobKind<KeyRenewalJobKind.Renewal> {
         this.pauses = pauses;
         this.sequencer = sequencer;
         this.keyRenewer = keyRenewer;
-        this.places = places;
+        this.arrivals = arrivals;
         this.holdRenewer = holdRenewer;
     }
 
@@ -124,7 +124,7 @@ class KeyRenewalJobKind implements JobKind<KeyRenewalJobKind.Renewal> {
     }
 
     private List<UUID> findRejections(String consumer, Position start, int limit) {
-        return places.findPossibleHolders(consumer, start.id(), limit, KeyRenewer.MAX_BYTES);
+        return arrivals.findPossibleHolders(consumer, start.id(), limit, KeyRenewer.MAX_BYTES);
     }
 
     private static Step toStep(List<UUID> ids, @Nullable Position next, Runnable work) {

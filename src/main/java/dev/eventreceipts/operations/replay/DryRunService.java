@@ -22,7 +22,7 @@ import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionStore;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.inbound.delivery.ValidationService;
-import dev.eventreceipts.outbound.outbox.PlaceKeeper;
+import dev.eventreceipts.outbound.outbox.ArrivalKeeper;
 import dev.eventreceipts.support.host.HeapBudget;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -58,7 +58,7 @@ public class DryRunService {
     private final LedgerQueries ledgerQueries;
     private final RejectionStore rejectionStore;
     private final ProducerRegistry producers;
-    private final PlaceKeeper placeKeeper;
+    private final ArrivalKeeper arrivalKeeper;
 
     DryRunService(
             ValidationService validation,
@@ -68,8 +68,8 @@ public class DryRunService {
             LedgerQueries ledgerQueries,
             RejectionStore rejectionStore,
             ProducerRegistry producers,
-            PlaceKeeper placeKeeper) {
-        this.placeKeeper = placeKeeper;
+            ArrivalKeeper arrivalKeeper) {
+        this.arrivalKeeper = arrivalKeeper;
         this.validation = validation;
         this.reader = reader;
         this.contracts = contracts;
@@ -103,9 +103,9 @@ public class DryRunService {
         });
     }
 
-    /** See {@link PlaceKeeper#findLate}. */
+    /** See {@link ArrivalKeeper#findLate}. */
     Set<UUID> findLate(List<StoredInput> inputs) {
-        return placeKeeper.findLate(inputs.stream()
+        return arrivalKeeper.findLate(inputs.stream()
                 .filter(StoredInput::isValid)
                 .flatMap(StoredInput::eventsToRecord)
                 .toList());

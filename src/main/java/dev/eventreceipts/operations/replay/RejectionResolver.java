@@ -9,8 +9,8 @@ import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.OpenRejectionTable;
 import dev.eventreceipts.core.rejection.OpenRejectionTable.LastRejection;
-import dev.eventreceipts.core.rejection.PlaceTable;
-import dev.eventreceipts.core.rejection.PlaceTable.Place;
+import dev.eventreceipts.core.rejection.ArrivalTable;
+import dev.eventreceipts.core.rejection.ArrivalTable.Arrival;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.outbound.outbox.PauseService;
@@ -174,7 +174,7 @@ public class RejectionResolver {
                 dryRuns::readForOwnConsumer,
                 slice -> resolvable.putAll(DryRun.receiptsOfResolvable(dryRuns.run(slice))));
         if (!resolvable.isEmpty()) {
-            // A rejection that has yet to get its hold could not pass its place on to the producer's correction.
+            // A rejection that has yet to get its hold could not pass its arrival on to the producer's correction.
             Set<String> renewing = pauses.findRenewing();
             resolvable.keySet().removeIf(rejection -> renewing.contains(rejection.consumer()));
             database.runInWriteTransaction(() -> openRejections.resolve(resolvable));

@@ -31,7 +31,7 @@ final class AbsenceCheck {
     private final Set<Property> checkedWithAt = Collections.newSetFromMap(new IdentityHashMap<>());
 
     /**
-     * @param isRead whether the listener's parameter reads a place of the event's data
+     * @param isRead whether the listener's parameter reads a pointer of the event's data
      * @param isRejected whether the event is rejected anyway. The check then also lists the values that Jackson would
      *     refuse, because Jackson stops at the first
      */
@@ -76,7 +76,7 @@ final class AbsenceCheck {
             return;
         }
         Found found = find(owner, property, location);
-        Location child = location.component(property.name(), found.place());
+        Location child = location.component(property.name(), found.pointer());
         JsonNode value = found.value();
         Field.Type expected = property.shape().jsonType();
         boolean hasValue = !JsonValues.isAbsentOrNull(value);
@@ -102,14 +102,14 @@ final class AbsenceCheck {
         if (found.value().isMissingNode() && types.isCaseInsensitive(owner.type())) {
             for (String member : owner.json().propertyNames()) {
                 if (types.reads(owner.type(), property, member)) {
-                    return new Found(owner.json().get(member), found.place());
+                    return new Found(owner.json().get(member), found.pointer());
                 }
             }
         }
         return found;
     }
 
-    /** Returns the place of the other member in the event's data; null if there is none. */
+    /** Returns the pointer of the other member in the event's data; null if there is none. */
     private @Nullable JsonPointer otherSpellingOf(Typed owner, Property property, Location location) {
         for (JsonPointer absent : property.pointers()) {
             JsonPointer other = property.hasAt()

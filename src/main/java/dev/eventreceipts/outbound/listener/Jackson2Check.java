@@ -112,13 +112,13 @@ final class Jackson2Check {
     /**
      * Checks the {@code @JsonDeserialize} on a class or a member. The annotations of mix-ins count as its own.
      *
-     * @param place names it in the message, such as {@code Order.amount}
+     * @param location names it in the message, such as {@code Order.amount}
      */
-    void checkDeserialize(Annotated annotated, JavaType type, String place) {
+    void checkDeserialize(Annotated annotated, JavaType type, String location) {
         if (!annotated.hasAnnotation(JsonDeserialize.class)) {
             find(annotated, OLD_DESERIALIZE)
                     .filter(old -> lacksReplacement(old, type))
-                    .ifPresent(_ -> reportDeserialize(place));
+                    .ifPresent(_ -> reportDeserialize(location));
         }
     }
 
@@ -206,8 +206,8 @@ final class Jackson2Check {
         return name.equals(ReflectionUtils.invokeMethod(translate, BeanUtils.instantiateClass(old), SAMPLE_NAME));
     }
 
-    private void reportDeserialize(String place) {
-        report(JsonDeserialize.class, place, "a deserializer or converter that is written for Jackson 3");
+    private void reportDeserialize(String location) {
+        report(JsonDeserialize.class, location, "a deserializer or converter that is written for Jackson 3");
     }
 
     private void reportModule(JavaType type, Class<?> old, String method) {
@@ -216,9 +216,9 @@ final class Jackson2Check {
                         .formatted(nameOf(type), old.getName(), method));
     }
 
-    private void report(Class<? extends Annotation> replacement, String place, String argument) {
+    private void report(Class<? extends Annotation> replacement, String location, String argument) {
         problems.add("@%s on %s belongs to Jackson 2, and listeners ignore it. Add @%s beside it, with %s"
-                .formatted(replacement.getSimpleName(), place, replacement.getName(), argument));
+                .formatted(replacement.getSimpleName(), location, replacement.getName(), argument));
     }
 
     /** Asks for one class, because {@code annotations()} of Jackson 3.0 fails for a member without annotations. */

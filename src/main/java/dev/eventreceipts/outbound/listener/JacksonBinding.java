@@ -51,7 +51,7 @@ final class JacksonBinding implements Binding {
     private final JavaType type;
     private final TypeIndex types;
     private final Shape shape;
-    private final PlaceResolver places;
+    private final PointerResolver resolver;
     private final Map<JavaType, EnumSpellings> enums = new ConcurrentHashMap<>();
     private final List<Property> ownProperties;
 
@@ -83,8 +83,8 @@ final class JacksonBinding implements Binding {
         this.isPolymorphic = shapes.isPolymorphic(type);
         List<Property> propertiesWithAt =
                 shapes.propertiesOf(Object.class).filter(Property::hasAt).toList();
-        this.places =
-                new PlaceResolver(object, type, types, isPolymorphic ? List.of() : ownProperties, propertiesWithAt);
+        this.resolver =
+                new PointerResolver(object, type, types, isPolymorphic ? List.of() : ownProperties, propertiesWithAt);
         this.hasNestedAt = propertiesWithAt.size()
                 > ownProperties.stream().filter(Property::hasAt).count();
         shapes.propertiesOf(Object.class)
@@ -126,16 +126,16 @@ final class JacksonBinding implements Binding {
     private boolean needsValue(Property property, List<Condition> conditions) {
         return conditions.stream()
                 .filter(each -> isComparison(each) && !each.isOptional())
-                .anyMatch(each -> places.placesOf(property).stream().anyMatch(each::looksAt));
+                .anyMatch(each -> resolver.pointersOf(property).stream().anyMatch(each::looksAt));
     }
 
     private static boolean isCompared(Field field, List<Condition> conditions) {
-        return field.places().stream()
-                .anyMatch(place -> conditions.stream().anyMatch(condition -> condition.looksAt(place)));
+        return field.pointers().stream()
+                .anyMatch(pointer -> conditions.stream().anyMatch(condition -> condition.looksAt(pointer)));
     }
 
     private Field toField(Property property, boolean isRequired, List<JsonNode> values) {
-        List<JsonPointer> pointers = places.placesOf(property);
+        List<JsonPointer> pointers = resolver.pointersOf(property);
         return new Field(
                 property.name(),
                 property.shape().jsonType(),
@@ -151,7 +151,7 @@ final class JacksonBinding implements Binding {
     private List<JsonNode> listValues(Property property, List<Condition> conditions) {
         List<Condition> comparisons = conditions.stream()
                 .filter(each ->
-                        isComparison(each) && places.placesOf(property).contains(JsonPointer.compile(each.place())))
+                        isComparison(each) && resolver.pointersOf(property).contains(JsonPointer.compile(each.operand())))
                 .toList();
         JavaType declared = property.type() == null ? null : TypeIndex.withoutOptional(property.type());
         return comparisons.isEmpty() || declared == null || !declared.isEnumType()
@@ -192,24 +192,24 @@ final class JacksonBinding implements Binding {
         if (!condition.readsData()) {
             return null;
         }
-        JsonPointer place = places.findComparedPlace(condition, data);
-        JsonPointer alias = places.followAliases(data, place);
-        if (!alias.equals(place)) {
+        JsonPointer pointer = resolver.findComparedPointer(condition, data);
+        JsonPointer alias = resolver.followAliases(data, pointer);
+        if (!alias.equals(pointer)) {
             String detail =
                     "%s has the condition %s, but the value is at %s, and a condition does not see a nested @JsonAlias."
                             + " Give the listener's record a top-level @Nullable component with @At({\"%4$s\", \"%3$s\"}), or add the second place to such a component.";
             return new Violation(
                             Reason.MISSING_DATA_FIELD,
-                            condition.place().substring(1),
-                            detail.formatted(consumer, condition, alias, condition.place()))
-                    .at(place.toString());
+                            condition.operand().substring(1),
+                            detail.formatted(consumer, condition, alias, condition.operand()))
+                    .at(pointer.toString());
         }
-        return isComparison(condition) ? checkComparedEnum(condition, all, data, place) : null;
+        return isComparison(condition) ? checkComparedEnum(condition, all, data, pointer) : null;
     }
 
     private @Nullable Violation checkComparedEnum(
-            Condition condition, List<Condition> all, JsonNode data, JsonPointer place) {
-        TypeIndex.Typed value = places.valueAt(data, place);
+            Condition condition, List<Condition> all, JsonNode data, JsonPointer pointer) {
+        TypeIndex.Typed value = resolver.valueAt(data, pointer);
         if (value == null
                 || !value.type().isEnumType()
                 || !value.json().isValueNode()
@@ -218,11 +218,11 @@ final class JacksonBinding implements Binding {
         }
         List<Condition> comparisons = all.stream()
                 .filter(each -> isComparison(each)
-                        && places.findComparedPlace(each, data).equals(place))
+                        && resolver.findComparedPointer(each, data).equals(pointer))
                 .toList();
-        Optional<Property> top = places.findComparedProperty(condition);
+        Optional<Property> top = resolver.findComparedProperty(condition);
         boolean isTopLevel =
-                top.filter(each -> places.placesOf(each).contains(place)).isPresent();
+                top.filter(each -> resolver.pointersOf(each).contains(pointer)).isPresent();
         if (spellingsOf(value.type()).allows(value.json(), comparisons)
                 || (isTopLevel
                         && shape.properties() != null
@@ -231,9 +231,9 @@ final class JacksonBinding implements Binding {
         }
         String detail = "%s reads %s, which must be the text in %s, or another constant of %s. %s."
                 .formatted(
-                        consumer, place, comparisons, value.type().getRawClass().getSimpleName(), EnumSpellings.ADVICE);
-        String name = isTopLevel ? top.get().name() : condition.place().substring(1);
-        return new Violation(Reason.INVALID_DATA_FIELD, name, detail).at(place.toString());
+                        consumer, pointer, comparisons, value.type().getRawClass().getSimpleName(), EnumSpellings.ADVICE);
+        String name = isTopLevel ? top.get().name() : condition.operand().substring(1);
+        return new Violation(Reason.INVALID_DATA_FIELD, name, detail).at(pointer.toString());
     }
 
     @Override
@@ -285,7 +285,7 @@ final class JacksonBinding implements Binding {
      */
     private void checkAbsentValues(Location location, boolean isRejected) {
         JsonNode json = location.data().at(object);
-        var check = new AbsenceCheck(types, place -> places.isRead(location.data(), place), isRejected);
+        var check = new AbsenceCheck(types, pointer -> resolver.isRead(location.data(), pointer), isRejected);
         if (shape.properties() == null) {
             check.check(type, json, location);
             return;
@@ -297,7 +297,7 @@ final class JacksonBinding implements Binding {
             boolean hasContent =
                     value.isContainer() && property.shape().jsonType().includes(value);
             if (isMissed || hasContent) {
-                Location child = location.component(property.name(), found.place());
+                Location child = location.component(property.name(), found.pointer());
                 if (isMissed) {
                     child.reportMissingInBean();
                 }
@@ -335,7 +335,7 @@ final class JacksonBinding implements Binding {
 
         BoundValue enter(Property property) {
             Found found = location.find(property, json);
-            return new BoundValue(property.shape(), found.value(), location.component(property.name(), found.place()));
+            return new BoundValue(property.shape(), found.value(), location.component(property.name(), found.pointer()));
         }
     }
 

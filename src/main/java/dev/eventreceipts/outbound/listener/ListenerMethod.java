@@ -104,7 +104,7 @@ final class ListenerMethod {
         } catch (IllegalArgumentException e) {
             throw misconfigured(e.getMessage());
         } catch (InvalidContractException e) {
-            throw misconfigured(findAttribute(e.place()) + " " + e.problem());
+            throw misconfigured(findAttribute(e.location()) + " " + e.problem());
         }
     }
 
@@ -112,18 +112,18 @@ final class ListenerMethod {
         return new InvalidSetupException("The listener %s is misconfigured: %s.".formatted(this, problem));
     }
 
-    /** Translates a place in a contract, such as {@code /order/by}, to the annotation's attribute. */
-    private static String findAttribute(String place) {
-        if (place.startsWith("/when")) {
+    /** Translates a location in a contract, such as {@code /order/by}, to the annotation's attribute. */
+    private static String findAttribute(String location) {
+        if (location.startsWith("/when")) {
             return "when";
         }
-        return switch (place.substring(place.lastIndexOf('/') + 1)) {
+        return switch (location.substring(location.lastIndexOf('/') + 1)) {
             case "by" -> "orderBy";
             case "key" -> "key";
             case "scope" -> "keyScope";
             case "dataschema" -> "dataschema";
             case "version", "name" -> "versions";
-            default -> place.startsWith("/types") ? "type" : place;
+            default -> location.startsWith("/types") ? "type" : location;
         };
     }
 

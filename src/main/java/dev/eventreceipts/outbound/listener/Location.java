@@ -107,7 +107,7 @@ record Location(
         report(Reason.MISSING_DATA_FIELD, name(), "is absent and has no default. " + JavaBeanRule.ADVICE);
     }
 
-    /** @param other the place of a member that differs from the absent one only in case, {@code _} or {@code -} */
+    /** @param other the pointer of a member that differs from the absent one only in case, {@code _} or {@code -} */
     void reportOtherSpelling(JsonPointer other, boolean hasAt) {
         String fix = hasAt
                 ? "add that spelling to the property's @At"

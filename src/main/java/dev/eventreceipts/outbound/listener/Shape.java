@@ -71,7 +71,7 @@ record Shape(
         }
 
         private JsonPointer choosePointer(JsonNode parent) {
-            return pointers.size() == 1 ? pointers.getFirst() : Field.choosePlace(pointers, parent);
+            return pointers.size() == 1 ? pointers.getFirst() : Field.choosePointer(pointers, parent);
         }
     }
 
@@ -123,7 +123,7 @@ record Shape(
         ObjectNode projection = input.objectNode();
         for (Property property : Objects.requireNonNull(properties)) {
             Found found = location.find(property, object);
-            Location child = location.component(property.name(), found.place());
+            Location child = location.component(property.name(), found.pointer());
             boolean isCopy = location.isNested() && property.hasAt();
             if (found.value().isMissingNode()) {
                 if (property.isRequired()) {

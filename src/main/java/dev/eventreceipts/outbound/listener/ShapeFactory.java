@@ -468,7 +468,7 @@ final class ShapeFactory {
         return property.getAnnotation(At.class);
     }
 
-    private Shape forProperty(SettableBeanProperty property, String place, Reading reading) {
+    private Shape forProperty(SettableBeanProperty property, String location, Reading reading) {
         AnnotatedMember member = property.getMember();
         if (member == null) { // the id that @JsonIdentityInfo generates
             return forType(property.getType(), reading);
@@ -476,20 +476,20 @@ final class ShapeFactory {
         boolean hasCustomization =
                 CUSTOMIZATIONS.stream().anyMatch(annotation -> property.getAnnotation(annotation) != null);
         if (hasCustomization || hasOwnDeserializer(property)) {
-            return forWholeMember(member, property.getType(), place, reading);
+            return forWholeMember(member, property.getType(), location, reading);
         }
-        checkJackson2(member, property.getType(), place, reading);
+        checkJackson2(member, property.getType(), location, reading);
         return forType(property.getType(), reading);
     }
 
     /**
      * Returns the shape of a member whose value Jackson gets unchanged. Its type is still validated.
      *
-     * @param place names the member in messages, such as {@code Order.amount}
+     * @param location names the member in messages, such as {@code Order.amount}
      */
-    private Shape forWholeMember(AnnotatedMember member, JavaType type, String place, Reading reading) {
+    private Shape forWholeMember(AnnotatedMember member, JavaType type, String location, Reading reading) {
         try {
-            checkJackson2(member, type, place, reading);
+            checkJackson2(member, type, location, reading);
             Reading inner = Jackson2Check.delegatesToApplication(member) ? Reading.CUSTOM : reading.unselected();
             Stream.ofNullable(context.getAnnotationIntrospector().findSubtypes(context.getConfig(), member))
                     .flatMap(List::stream)
@@ -501,9 +501,9 @@ final class ShapeFactory {
         return Shape.WHOLE;
     }
 
-    private void checkJackson2(AnnotatedMember member, JavaType type, String place, Reading reading) {
+    private void checkJackson2(AnnotatedMember member, JavaType type, String location, Reading reading) {
         if (reading != Reading.CUSTOM) {
-            jackson2Check.checkDeserialize(member, type, place);
+            jackson2Check.checkDeserialize(member, type, location);
         }
     }
 

@@ -17,7 +17,7 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.TypeDeserializer;
 
 /**
- * Tells which Java type Jackson reads at each place of an event. Unlike a {@link Shape}, it also knows the inside of
+ * Tells which Java type Jackson reads at each pointer of an event. Unlike a {@link Shape}, it also knows the inside of
  * values that Jackson gets as a whole, such as polymorphic and recursive types. It ends at the application's own
  * deserializers. {@link ShapeFactory} fills it at startup.
  */
@@ -132,7 +132,7 @@ final class TypeIndex {
                                 name -> isCaseInsensitive(owner) ? name.equalsIgnoreCase(member) : name.equals(member));
     }
 
-    /** Follows a pointer from a value. Returns null if no property or container reads that place by its name. */
+    /** Follows a pointer from a value. Returns null if no property or container reads that pointer by its name. */
     @Nullable
     Typed follow(@Nullable JavaType type, JsonNode json, JsonPointer pointer) {
         Typed value = resolve(type, json);

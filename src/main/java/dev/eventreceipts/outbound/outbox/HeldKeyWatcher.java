@@ -1,7 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.outbound.attempt.MessageState;
-import dev.eventreceipts.core.rejection.PlaceTable;
+import dev.eventreceipts.core.rejection.ArrivalTable;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.query.Position;
@@ -36,7 +36,7 @@ class HeldKeyWatcher {
                 from (select receipt, ordering_key, order_mode, arrived_at, place, check_at from event_receipts_outbox
                     where consumer = :consumer and check_at between :firstMark and :start
                     order by consumer desc, check_at desc limit %2$d) m) marks
-            where holder is null or n = %2$d""".formatted(PlaceTable.HOLDER_SQL, PAGE_SIZE);
+            where holder is null or n = %2$d""".formatted(ArrivalTable.HOLDER_SQL, PAGE_SIZE);
 
     private static final Instant FIRST_MARK = Instant.parse("3000-01-01T00:00:00Z");
 

@@ -1,6 +1,6 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.core.rejection.PlaceTable;
+import dev.eventreceipts.core.rejection.ArrivalTable;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.query.CappedCount;
@@ -68,7 +68,7 @@ public class OrderQueries {
     /** Finds the open rejection for which this message waits in strict order. */
     public Optional<UUID> findHolder(UUID id) {
         String sql = "select %s from event_receipts_outbox m where receipt = ? and (state = 'waiting') is true";
-        return jdbc.sql(sql.formatted(PlaceTable.HOLDER_SQL))
+        return jdbc.sql(sql.formatted(ArrivalTable.HOLDER_SQL))
                 .param(id)
                 .query(UUID.class)
                 .optional();
@@ -84,7 +84,7 @@ public class OrderQueries {
                     from (select receipt, ordering_key, state, arrived_at, place from event_receipts_outbox
                         where consumer = ? and check_at >= ? order by consumer desc, check_at desc limit 100) m
                     where state = 'waiting') checked
-                where holder is not null order by arrived_at, place""".formatted(PlaceTable.HOLDER_SQL);
+                where holder is not null order by arrived_at, place""".formatted(ArrivalTable.HOLDER_SQL);
         Set<UUID> keys = new HashSet<>();
         return jdbc
                 .sql(sql)

@@ -6,8 +6,8 @@ import static dev.eventreceipts.outbound.outbox.MessageUpdater.FINISH;
 import static dev.eventreceipts.outbound.outbox.MessageUpdater.RELEASE_KEY;
 import static dev.eventreceipts.outbound.outbox.MessageUpdater.updateIfSql;
 import dev.eventreceipts.core.cloudevent.Ids;
-import dev.eventreceipts.core.rejection.PlaceTable;
-import dev.eventreceipts.core.rejection.PlaceTable.Place;
+import dev.eventreceipts.core.rejection.ArrivalTable;
+import dev.eventreceipts.core.rejection.ArrivalTable.Arrival;
 import dev.eventreceipts.core.rejection.RejectionStore;
 import dev.eventreceipts.outbound.attempt.AttemptResult.Outcome;
 import dev.eventreceipts.outbound.outbox.KeyRenewer.Move;
@@ -128,22 +128,22 @@ class OrderUpdater {
                 updateIfSql("state = 'waiting' and check_at is null", never), Map.of("ids", SqlValues.ids(ids)));
     }
 
-    /** Gives a waiting message the place of a rejection of its event, and asks for another check of its key. */
-    void takePlace(Pipeline pipeline, UUID message, UUID rejection) {
+    /** Gives a waiting message the arrival of a rejection of its event, and asks for another check of its key. */
+    void takeArrival(Pipeline pipeline, UUID message, UUID rejection) {
         String assignments = """
                 arrived_at = coalesce((select arrived_at %1$s), arrived_at), place = coalesce((select place %1$s), place),
-                check_at = (select current_timestamp)""".formatted(PlaceTable.OF_REJECTION_SQL);
+                check_at = (select current_timestamp)""".formatted(ArrivalTable.OF_REJECTION_SQL);
         pipeline.update(
                 updateIfSql("state = 'waiting'", assignments),
                 Map.of("ids", SqlValues.ids(List.of(message)), "rejection", rejection));
     }
 
-    /** A message that may take the place of a rejection of its event. */
+    /** A message that may take the arrival of a rejection of its event. */
     record Waiting(UUID id, String consumer, UUID orderingKey, boolean isRenewing) {
 
         /** While keys are renewed, the message or the rejection may still have its former key. */
-        boolean belongsTo(Place place) {
-            return orderingKey.equals(place.key()) || (isRenewing && consumer.equals(place.consumer()));
+        boolean belongsTo(Arrival arrival) {
+            return orderingKey.equals(arrival.key()) || (isRenewing && consumer.equals(arrival.consumer()));
         }
     }
 
@@ -165,12 +165,12 @@ class OrderUpdater {
                 .list();
     }
 
-    /** Gives each of these locked messages a place, and asks for another check of its key. */
-    void moveTo(Map<UUID, Place> places) {
+    /** Gives each of these locked messages an arrival, and asks for another check of its key. */
+    void moveTo(Map<UUID, Arrival> arrivals) {
         writer.update(
-                new Rows<>("event_receipts_outbox", places.entrySet(), "receipt", Map.Entry::getKey)
+                new Rows<>("event_receipts_outbox", arrivals.entrySet(), "receipt", Map.Entry::getKey)
                         .timeColumn("arrived_at", each -> each.getValue().arrivedAt())
-                        .column("place", Integer.class, each -> each.getValue().index()),
+                        .column("place", Integer.class, each -> each.getValue().batchIndex()),
                 "arrived_at = %s, place = %s, check_at = current_timestamp");
     }
 
@@ -209,7 +209,7 @@ class OrderUpdater {
                         from event_receipts_outbox c where c.ordering_key = m.ordering_key and c.state = (select 'confirmed')
                         order by c.ordering_key desc, c.state desc, c.version desc, c.arrived_at desc, c.place desc
                         limit 1) is not true)
-                order by receipt for update""".formatted(IS_MOVABLE, KeyPosition.NO_VERSION);
+                order by receipt for update""".formatted(IS_MOVABLE, KeyPosition.NO_SORT_VALUE);
         List<UUID> ids = jdbc.sql(lock)
                 .param("ids", SqlValues.ids(moves.stream().map(Move::message).toList()))
                 .query(SqlValues.ID)
@@ -224,7 +224,7 @@ class OrderUpdater {
                                 "order_mode",
                                 String.class,
                                 move -> move.key().order().mode().name())
-                        .column("version", Long.class, Move::version)
+                        .column("version", Long.class, Move::sortValue)
                         .column("is_counted", Boolean.class, move -> move.key().count() != null)
                         .timeColumn("arrived_at", Move::arrivedAt)
                         .withKeys(Set.copyOf(ids)),

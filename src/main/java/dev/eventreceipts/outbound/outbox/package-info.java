@@ -17,8 +17,8 @@
  *   <li>{@link OutboxMessageTable} inserts a message in the transaction that records its receipt.
  *   <li>{@link Sequencer}: a message with an ordering key is inserted as {@code waiting}, and becomes pending when it
  *       is next.
- *   <li>{@link PlaceKeeper}: in strict order, a key's messages also wait for an earlier rejection, and the message that
- *       resolves it takes its place.
+ *   <li>{@link ArrivalKeeper}: in strict order, a key's messages also wait for an earlier rejection, and the message that
+ *       resolves it takes its arrival.
  *   <li>{@link KeyRenewer} moves unfinished messages to the keys of a changed contract.
  *   <li>{@link Poller} finds the consumers that have due messages.
  *   <li>{@link OutboxStore} leases messages, and stores each {@link Attempt}, whose {@code AttemptResult} decides the

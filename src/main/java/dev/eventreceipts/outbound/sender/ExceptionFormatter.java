@@ -18,7 +18,7 @@ final class ExceptionFormatter {
     /** The most exceptions shown. Of a longer chain, the outermost exception and the innermost causes are shown. */
     private static final int MAX_EXCEPTIONS = 4;
 
-    /** How many frames are shown from the place where an exception was created, even if they belong to a library. */
+    /** How many frames are shown from the location where an exception was created, even if they belong to a library. */
     private static final int TOP_FRAMES = 3;
 
     private static final int MAX_FRAMES = 12;
@@ -43,13 +43,13 @@ final class ExceptionFormatter {
      */
     String summarize(Throwable failure) {
         Throwable root = Failures.findRootCause(failure);
-        String place = findPlace(root).or(() -> findPlace(failure)).orElse("");
+        String location = findLocation(root).or(() -> findLocation(failure)).orElse("");
         String cause =
                 root.getClass() == failure.getClass() ? "" : ", caused by " + ClassUtils.getShortName(root.getClass());
-        return ClassUtils.getShortName(failure.getClass()) + place + cause;
+        return ClassUtils.getShortName(failure.getClass()) + location + cause;
     }
 
-    private Optional<String> findPlace(Throwable failure) {
+    private Optional<String> findLocation(Throwable failure) {
         return findFramesFromHandler(failure).stream()
                 .filter(this::isOfApplication)
                 .findFirst()

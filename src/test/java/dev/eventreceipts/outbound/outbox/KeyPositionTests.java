@@ -19,7 +19,7 @@ class KeyPositionTests {
 
     private static KeyPosition position(EventOrder mode, @Nullable Long count, @Nullable Integer time, int arrival) {
         OffsetDateTime eventTime = time == null ? null : NOON.plusMillis(time).atOffset(ZoneOffset.UTC);
-        long version = KeyPosition.versionOf(mode, count, eventTime, NOON.plusMillis(arrival));
+        long version = KeyPosition.sortValueOf(mode, count, eventTime, NOON.plusMillis(arrival));
         return new KeyPosition(mode, count != null, version, NOON.plusMillis(arrival), 0);
     }
 
@@ -82,6 +82,6 @@ class KeyPositionTests {
     void versionIsTheTimeInMicrosecondsInAnyOffset() {
         OffsetDateTime time = OffsetDateTime.parse("1970-01-01T02:00:01.000002999+02:00");
 
-        assertThat(KeyPosition.versionOf(EventOrder.LATEST, null, time, NOON)).isEqualTo(1_000_002);
+        assertThat(KeyPosition.sortValueOf(EventOrder.LATEST, null, time, NOON)).isEqualTo(1_000_002);
     }
 }

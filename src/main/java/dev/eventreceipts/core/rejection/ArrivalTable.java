@@ -18,12 +18,12 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
 /**
- * The places of rejected events in strict order. A <em>place</em> is a time of arrival and an index among the events
+ * The arrivals of rejected events in strict order. An <em>arrival</em> is a time, and a <em>batch index</em> (the column {@code place}) among the events
  * that arrived together, exactly as an outbox message has them. If the event's ordering key can be read, its open
  * rejection also <em>holds</em> that key: the key's later messages wait until the rejection is closed.
  */
 @Component
-public class PlaceTable {
+public class ArrivalTable {
 
     /**
      * A subquery for the id of the first rejection for which the message with the alias {@code m} must wait; null if
@@ -36,7 +36,7 @@ public class PlaceTable {
                 order by h.holds, h.arrived_at, h.place limit 1)""";
 
     /**
-     * A subquery for the first rejection of the event of the message {@code m} that has an earlier place and holds no
+     * A subquery for the first rejection of the event of the message {@code m} that has an earlier arrival and holds no
      * key, for example because it was dismissed before the producer sent the event again. The ids of both begin alike.
      */
     public static final String EARLIER_REJECTION_SQL = """
@@ -53,8 +53,8 @@ public class PlaceTable {
     /** The assignments that end a rejection's hold. They keep its key for {@link #findReleasedSince}. */
     static final String RELEASE = "released = coalesce(holds, released), holds = null";
 
-    /** Gives new places the time of their transaction. A retry changes nothing, because it creates no row. */
-    private static final String DATE_NEW_PLACES = """
+    /** Gives new arrivals the time of their transaction. A retry changes nothing, because it creates no row. */
+    private static final String DATE_NEW_ARRIVALS = """
             update event_receipts_rejection set arrived_at = current_timestamp
             where id = any(:ids) and (place is not null and arrived_at is null) is true""";
 
@@ -65,24 +65,24 @@ public class PlaceTable {
     private final JdbcTemplate jdbc;
 
     /**
-     * The place that a new rejection gets.
+     * The arrival that a new rejection gets.
      *
      * @param key the id of the ordering key to hold; null if the key cannot be read
      * @param arrivedAt null for the time of the transaction, which is also the arrival of its messages
      */
-    public record NewPlace(@Nullable UUID key, @Nullable Instant arrivedAt, int index) {}
+    public record NewArrival(@Nullable UUID key, @Nullable Instant arrivedAt, int batchIndex) {}
 
     /** @param key null unless the rejection holds it */
-    public record Place(
+    public record Arrival(
             UUID rejection,
             @Nullable String consumer,
             @Nullable String type,
             @Nullable UUID key,
             Instant arrivedAt,
-            int index) {
+            int batchIndex) {
 
-        public Place withKey(@Nullable UUID other) {
-            return new Place(rejection, consumer, type, other, arrivedAt, index);
+        public Arrival withKey(@Nullable UUID other) {
+            return new Arrival(rejection, consumer, type, other, arrivedAt, batchIndex);
         }
     }
 
@@ -92,74 +92,74 @@ public class PlaceTable {
         void beforeClosing(List<UUID> rejections);
     }
 
-    PlaceTable(Database database) {
+    ArrivalTable(Database database) {
         this.database = database;
         this.jdbc = database.shared().jdbc();
     }
 
-    /** Adds the columns of their places to new rejections. Call {@link #dateNewPlaces} after their insert. */
-    static Rows<NewRejection> withPlaces(Rows<NewRejection> rows) {
-        return rows.column("holds", UUID.class, ifPlaced(NewPlace::key))
-                .column("place", Integer.class, ifPlaced(NewPlace::index))
-                .timeColumn("arrived_at", ifPlaced(NewPlace::arrivedAt));
+    /** Adds the columns of their arrivals to new rejections. Call {@link #dateNewArrivals} after their insert. */
+    static Rows<NewRejection> withArrivals(Rows<NewRejection> rows) {
+        return rows.column("holds", UUID.class, ifKept(NewArrival::key))
+                .column("place", Integer.class, ifKept(NewArrival::batchIndex))
+                .timeColumn("arrived_at", ifKept(NewArrival::arrivedAt));
     }
 
-    private static <V> Function<NewRejection, @Nullable V> ifPlaced(Function<NewPlace, @Nullable V> value) {
-        return rejection -> rejection.place() == null ? null : value.apply(rejection.place());
+    private static <V> Function<NewRejection, @Nullable V> ifKept(Function<NewArrival, @Nullable V> value) {
+        return rejection -> rejection.arrival() == null ? null : value.apply(rejection.arrival());
     }
 
-    /** Queues the statement that completes the places of the rejections that this transaction has inserted, if any. */
-    static void dateNewPlaces(Pipeline pipeline, List<NewRejection> rejections) {
-        List<UUID> placed = rejections.stream()
-                .filter(rejection -> rejection.place() != null)
+    /** Queues the statement that completes the arrivals of the rejections that this transaction has inserted, if any. */
+    static void dateNewArrivals(Pipeline pipeline, List<NewRejection> rejections) {
+        List<UUID> kept = rejections.stream()
+                .filter(rejection -> rejection.arrival() != null)
                 .map(NewRejection::id)
                 .toList();
-        if (!placed.isEmpty()) {
-            pipeline.update(DATE_NEW_PLACES, Map.of("ids", SqlValues.ids(placed)));
+        if (!kept.isEmpty()) {
+            pipeline.update(DATE_NEW_ARRIVALS, Map.of("ids", SqlValues.ids(kept)));
         }
     }
 
     /**
-     * Locks those of the rejections that hold a key, and returns their places. All writers lock a rejection before its
+     * Locks those of the rejections that hold a key, and returns their arrivals. All writers lock a rejection before its
      * key's messages.
      */
-    public List<Place> lockHolding(List<UUID> rejections) {
+    public List<Arrival> lockHolding(List<UUID> rejections) {
         String condition = "where id = any(?) and (resolution = 'open' and holds is not null) is true";
         return rejections.isEmpty()
                 ? List.of()
                 : jdbc.query(
-                        SELECT + condition + " order by id for update", PlaceTable::toPlace, SqlValues.ids(rejections));
+                        SELECT + condition + " order by id for update", ArrivalTable::toArrival, SqlValues.ids(rejections));
     }
 
-    /** The places of those of the rejections that are open and have one, the earliest first. */
-    public List<Place> findOpen(List<UUID> rejections) {
+    /** The arrivals of those of the rejections that are open and have one, the earliest first. */
+    public List<Arrival> findOpen(List<UUID> rejections) {
         String condition = "where id = any(?) and (resolution = 'open' and place is not null) is true";
         return jdbc.query(
-                SELECT + condition + " order by arrived_at, place", PlaceTable::toPlace, SqlValues.ids(rejections));
+                SELECT + condition + " order by arrived_at, place", ArrivalTable::toArrival, SqlValues.ids(rejections));
     }
 
     /** Like {@link #findOpen}, for all rejections of these events; see {@link RejectionStore#findIdsOfEvents}. */
-    public List<Place> findOfEvents(List<UUID> events) {
+    public List<Arrival> findOfEvents(List<UUID> events) {
         return events.isEmpty() ? List.of() : findOpen(RejectionStore.findIdsOfEvents(database, events));
     }
 
     /** Pages through the rejections that hold a key. If {@code last} is null, it returns the first page. */
-    public List<Place> findHoldingAfter(@Nullable Place last, int limit) {
+    public List<Arrival> findHoldingAfter(@Nullable Arrival last, int limit) {
         UUID key = last == null ? new UUID(0, 0) : Objects.requireNonNull(last.key);
         return jdbc.query(
                 SELECT
                         + "where holds >= ? and (holds, arrived_at, place) > (?, ?, ?) order by holds, arrived_at, place limit ?",
-                PlaceTable::toPlace,
+                ArrivalTable::toArrival,
                 key,
                 key,
                 SqlValues.timestamp(last == null ? Instant.EPOCH : last.arrivedAt),
-                last == null ? 0 : last.index,
+                last == null ? 0 : last.batchIndex,
                 limit);
     }
 
     /**
      * Pages through the open rejections that may hold a key of this consumer. Those that a retry has reopened may not,
-     * nor those whose place a message has taken.
+     * nor those whose arrival a message has taken.
      *
      * @param maxBytes the page ends when the inputs have this size
      */
@@ -173,30 +173,30 @@ public class PlaceTable {
                 where preceding_bytes < ? order by id""", SqlValues.ID, consumer, after, limit, maxBytes);
     }
 
-    /** Stores new places and holds. The caller must have locked the rejections. */
-    public void move(List<Place> places) {
-        database.shared().update(toRows(places), "holds = %s, arrived_at = %s, place = %s");
+    /** Stores new arrivals and holds. The caller must have locked the rejections. */
+    public void move(List<Arrival> arrivals) {
+        database.shared().update(toRows(arrivals), "holds = %s, arrived_at = %s, place = %s");
     }
 
-    public static Rows<Place> toRows(List<Place> places) {
-        return new Rows<>("event_receipts_rejection", places, "id", Place::rejection)
-                .column("holds", UUID.class, Place::key)
-                .timeColumn("arrived_at", Place::arrivedAt)
-                .column("place", Integer.class, Place::index);
+    public static Rows<Arrival> toRows(List<Arrival> arrivals) {
+        return new Rows<>("event_receipts_rejection", arrivals, "id", Arrival::rejection)
+                .column("holds", UUID.class, Arrival::key)
+                .timeColumn("arrived_at", Arrival::arrivedAt)
+                .column("place", Integer.class, Arrival::batchIndex);
     }
 
     /** Leaves rejections as if their consumer had never had the order {@code STRICT}. */
-    public void forget(List<Place> places) {
+    public void forget(List<Arrival> arrivals) {
         jdbc.update(
                 "update event_receipts_rejection set holds = null, place = null, arrived_at = null where id = any(?)",
-                SqlValues.ids(places.stream().map(Place::rejection).toList()));
+                SqlValues.ids(arrivals.stream().map(Arrival::rejection).toList()));
     }
 
-    /** Removes the places and the holds of rejections, because a message of their event has taken the first of them. */
-    public void giveUp(List<Place> places) {
+    /** Removes the arrivals and the holds of rejections, because a message of their event has taken the first of them. */
+    public void giveUp(List<Arrival> arrivals) {
         jdbc.update(
                 "update event_receipts_rejection set " + RELEASE + ", place = null where id = any(?)",
-                SqlValues.ids(places.stream().map(Place::rejection).toList()));
+                SqlValues.ids(arrivals.stream().map(Arrival::rejection).toList()));
     }
 
     /**
@@ -212,8 +212,8 @@ public class PlaceTable {
                 : Set.copyOf(jdbc.query(select, SqlValues.ID, SqlValues.timestamp(time), SqlValues.ids(keys)));
     }
 
-    private static Place toPlace(ResultSet row, int number) throws SQLException {
-        return new Place(
+    private static Arrival toArrival(ResultSet row, int number) throws SQLException {
+        return new Arrival(
                 row.getObject("id", UUID.class),
                 row.getString("consumer"),
                 row.getString("type"),

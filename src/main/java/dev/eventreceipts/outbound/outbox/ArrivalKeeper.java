@@ -5,8 +5,8 @@ import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.ledger.MessageTable.NewMessage;
-import dev.eventreceipts.core.rejection.PlaceTable;
-import dev.eventreceipts.core.rejection.PlaceTable.Place;
+import dev.eventreceipts.core.rejection.ArrivalTable;
+import dev.eventreceipts.core.rejection.ArrivalTable.Arrival;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.outbound.outbox.OrderUpdater.Waiting;
 import dev.eventreceipts.support.database.Database;
@@ -27,14 +27,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Lets a rejected event run in the {@linkplain PlaceTable place} of its first arrival. Call these methods in a write
+ * Lets a rejected event run with the {@linkplain ArrivalTable arrival} of its first delivery. Call these methods in a write
  * transaction.
  */
 @Component
-public class PlaceKeeper implements PlaceTable.Listener {
+public class ArrivalKeeper implements ArrivalTable.Listener {
 
     /**
-     * Whether the message {@code m} arrived after the rejection {@code p}. A rejection without a stored place has only
+     * Whether the message {@code m} arrived after the rejection {@code p}. A rejection without a stored arrival has only
      * an instance's time, so for it, the receipt's time must be later too.
      */
     private static final String IS_LATER = """
@@ -51,42 +51,42 @@ public class PlaceKeeper implements PlaceTable.Listener {
                 or (select %1$s from event_receipts_outbox m where m.head_of = p.holds and (m.state <> 'dismissed') is true)""".formatted(IS_LATER);
 
     private final Database database;
-    private final PlaceTable places;
+    private final ArrivalTable arrivals;
     private final OrderUpdater orderUpdates;
     private final Sequencer sequencer;
 
-    PlaceKeeper(Database database, PlaceTable places, OrderUpdater orderUpdates, Sequencer sequencer) {
+    ArrivalKeeper(Database database, ArrivalTable arrivals, OrderUpdater orderUpdates, Sequencer sequencer) {
         this.database = database;
-        this.places = places;
+        this.arrivals = arrivals;
         this.orderUpdates = orderUpdates;
         this.sequencer = sequencer;
     }
 
     /**
-     * Gives a producer's retry or correction the place of the rejection that holds its key, and wakes the held keys.
+     * Gives a producer's retry or correction the arrival of the rejection that holds its key, and wakes the held keys.
      */
     @Override
     public void beforeClosing(List<UUID> rejections) {
-        List<Place> closing = places.lockHolding(rejections);
-        Map<UUID, List<Place>> byEvent =
-                findPlacesOfEvents(closing.stream().map(Place::rejection).toList());
-        Map<Place, List<Place>> offers = new HashMap<>();
-        for (Place place : closing) {
+        List<Arrival> closing = arrivals.lockHolding(rejections);
+        Map<UUID, List<Arrival>> byEvent =
+                findArrivalsOfEvents(closing.stream().map(Arrival::rejection).toList());
+        Map<Arrival, List<Arrival>> offers = new HashMap<>();
+        for (Arrival arrival : closing) {
             offer(
                     offers,
-                    byEvent.get(Ids.lowest(place.rejection())),
-                    Objects.requireNonNull(place.key()),
-                    other -> Objects.equals(other.key(), place.key()));
+                    byEvent.get(Ids.lowest(arrival.rejection())),
+                    Objects.requireNonNull(arrival.key()),
+                    other -> Objects.equals(other.key(), arrival.key()));
         }
         handOver(offers);
         wake(closing);
     }
 
-    /** Gives the messages of a replay the places of their rejections, even of those that hold no key. */
+    /** Gives the messages of a replay the arrivals of their rejections, even of those that hold no key. */
     void afterReplay(List<NewMessage> strict) {
-        Map<UUID, List<Place>> byEvent =
-                findPlacesOfEvents(strict.stream().map(NewMessage::receipt).toList());
-        Map<Place, List<Place>> offers = new HashMap<>();
+        Map<UUID, List<Arrival>> byEvent =
+                findArrivalsOfEvents(strict.stream().map(NewMessage::receipt).toList());
+        Map<Arrival, List<Arrival>> offers = new HashMap<>();
         for (NewMessage message : strict) {
             UUID key = OutboxMessageTable.orderingKeyOf(
                     message, Objects.requireNonNull(message.verdict().key()));
@@ -94,61 +94,61 @@ public class PlaceKeeper implements PlaceTable.Listener {
                     offers,
                     byEvent.get(Ids.lowest(message.receipt())),
                     key,
-                    place -> message.consumer().equals(place.consumer()));
+                    arrival -> message.consumer().equals(arrival.consumer()));
         }
         wake(handOver(offers));
     }
 
-    /** The open places by {@link Ids#lowest(UUID)}. An event has several if a retry was rejected for another reason. */
-    private Map<UUID, List<Place>> findPlacesOfEvents(List<UUID> events) {
-        return places.findOfEvents(events).stream()
-                .collect(Collectors.groupingBy(place -> Ids.lowest(place.rejection())));
+    /** The open arrivals by {@link Ids#lowest(UUID)}. An event has several if a retry was rejected for another reason. */
+    private Map<UUID, List<Arrival>> findArrivalsOfEvents(List<UUID> events) {
+        return arrivals.findOfEvents(events).stream()
+                .collect(Collectors.groupingBy(arrival -> Ids.lowest(arrival.rejection())));
     }
 
-    /** Offers the earliest of an event's matching places, in this key, in exchange for all of them. */
+    /** Offers the earliest of an event's matching arrivals, in this key, in exchange for all of them. */
     private static void offer(
-            Map<Place, List<Place>> offers, @Nullable List<Place> ofEvent, UUID key, Predicate<Place> matches) {
-        List<Place> own =
+            Map<Arrival, List<Arrival>> offers, @Nullable List<Arrival> ofEvent, UUID key, Predicate<Arrival> matches) {
+        List<Arrival> own =
                 ofEvent == null ? List.of() : ofEvent.stream().filter(matches).toList();
         if (!own.isEmpty()) {
             offers.put(own.getFirst().withKey(key), own);
         }
     }
 
-    /** Moves waiting messages to the places that their events offer, which asks for a check of their keys. Returns the places that were given up in other keys. */
-    private List<Place> handOver(Map<Place, List<Place>> offers) {
+    /** Moves waiting messages to the arrivals that their events offer, which asks for a check of their keys. Returns the arrivals that were given up in other keys. */
+    private List<Arrival> handOver(Map<Arrival, List<Arrival>> offers) {
         if (offers.isEmpty()) {
             return List.of();
         }
         Map<UUID, List<Waiting>> waiting =
                 orderUpdates
                         .lockWaitingOf(
-                                offers.keySet().stream().map(Place::rejection).toList())
+                                offers.keySet().stream().map(Arrival::rejection).toList())
                         .stream()
                         .collect(Collectors.groupingBy(message -> Ids.lowest(message.id())));
-        Map<UUID, Place> moves = new HashMap<>();
-        List<Place> givenUp = new ArrayList<>();
+        Map<UUID, Arrival> moves = new HashMap<>();
+        List<Arrival> givenUp = new ArrayList<>();
         Set<UUID> checked = new HashSet<>();
-        offers.forEach((place, own) -> {
-            for (Waiting message : waiting.getOrDefault(Ids.lowest(place.rejection()), List.of())) {
-                if (message.belongsTo(place)) {
+        offers.forEach((arrival, own) -> {
+            for (Waiting message : waiting.getOrDefault(Ids.lowest(arrival.rejection()), List.of())) {
+                if (message.belongsTo(arrival)) {
                     moves.merge(
                             message.id(),
-                            place,
+                            arrival,
                             BinaryOperator.minBy(
-                                    Comparator.comparing(Place::arrivedAt).thenComparingInt(Place::index)));
+                                    Comparator.comparing(Arrival::arrivedAt).thenComparingInt(Arrival::batchIndex)));
                     givenUp.addAll(own);
                     checked.add(message.orderingKey());
                 }
             }
         });
         orderUpdates.moveTo(moves);
-        places.giveUp(givenUp);
-        return givenUp.stream().filter(place -> !checked.contains(place.key())).toList();
+        arrivals.giveUp(givenUp);
+        return givenUp.stream().filter(arrival -> !checked.contains(arrival.key())).toList();
     }
 
-    private void wake(List<Place> ended) {
-        orderUpdates.requestCheck(ended.stream().map(Place::key));
+    private void wake(List<Arrival> ended) {
+        orderUpdates.requestCheck(ended.stream().map(Arrival::key));
     }
 
     /**
@@ -164,11 +164,11 @@ public class PlaceKeeper implements PlaceTable.Listener {
                 .distinct()
                 .sorted()
                 .forEach(sequencer::lock);
-        Map<UUID, Place> stored =
-                findPlaces(keys.keySet().stream().map(Rejection::id).toList());
+        Map<UUID, Arrival> stored =
+                findArrivals(keys.keySet().stream().map(Rejection::id).toList());
         return findOvertaken(
                 keys.entrySet().stream()
-                        .map(each -> toPlace(each.getKey(), each.getValue(), stored))
+                        .map(each -> toArrival(each.getKey(), each.getValue(), stored))
                         .toList(),
                 stored);
     }
@@ -180,11 +180,11 @@ public class PlaceKeeper implements PlaceTable.Listener {
      * @return the ids that their receipts have or would have
      */
     public Set<UUID> findLate(List<Candidate.Valid> events) {
-        List<Place> wanted = new ArrayList<>();
+        List<Arrival> wanted = new ArrayList<>();
         for (Candidate.Valid event : events) {
             for (Verdict.Accepted verdict : event.acceptances()) {
                 verdict.findStrictKey()
-                        .ifPresent(key -> wanted.add(new Place(
+                        .ifPresent(key -> wanted.add(new Arrival(
                                 event.receiptId(verdict),
                                 verdict.consumer(),
                                 null,
@@ -193,22 +193,22 @@ public class PlaceKeeper implements PlaceTable.Listener {
                                 0)));
             }
         }
-        Map<UUID, List<Place>> byEvent =
-                findPlacesOfEvents(wanted.stream().map(Place::rejection).toList());
-        Map<UUID, Place> stored = new HashMap<>();
-        for (Place each : wanted) {
+        Map<UUID, List<Arrival>> byEvent =
+                findArrivalsOfEvents(wanted.stream().map(Arrival::rejection).toList());
+        Map<UUID, Arrival> stored = new HashMap<>();
+        for (Arrival each : wanted) {
             byEvent.getOrDefault(Ids.lowest(each.rejection()), List.of()).stream()
-                    .filter(place -> Objects.equals(place.consumer(), each.consumer()))
+                    .filter(arrival -> Objects.equals(arrival.consumer(), each.consumer()))
                     .findFirst()
-                    .ifPresent(place -> stored.put(
+                    .ifPresent(arrival -> stored.put(
                             each.rejection(),
-                            new Place(
+                            new Arrival(
                                     each.rejection(),
                                     each.consumer(),
                                     null,
                                     each.key(),
-                                    place.arrivedAt(),
-                                    place.index())));
+                                    arrival.arrivedAt(),
+                                    arrival.batchIndex())));
         }
         return wanted.isEmpty()
                 ? Set.of()
@@ -224,50 +224,50 @@ public class PlaceKeeper implements PlaceTable.Listener {
      * its new key has already run.
      */
     public void renewHolds(Map<Rejection, UUID> keys) {
-        Map<UUID, Place> stored =
-                findPlaces(keys.keySet().stream().map(Rejection::id).toList());
-        List<Place> changed = keys.entrySet().stream()
-                .map(each -> toPlace(each.getKey(), each.getValue(), stored))
-                .filter(place -> !place.equals(stored.get(place.rejection())))
+        Map<UUID, Arrival> stored =
+                findArrivals(keys.keySet().stream().map(Rejection::id).toList());
+        List<Arrival> changed = keys.entrySet().stream()
+                .map(each -> toArrival(each.getKey(), each.getValue(), stored))
+                .filter(arrival -> !arrival.equals(stored.get(arrival.rejection())))
                 .toList();
         Set<UUID> overtaken = findOvertaken(changed, stored);
-        List<Place> former = changed.stream()
-                .map(place -> stored.get(place.rejection()))
+        List<Arrival> former = changed.stream()
+                .map(arrival -> stored.get(arrival.rejection()))
                 .filter(Objects::nonNull)
                 .toList();
-        places.move(Stream.concat(
-                        changed.stream().filter(place -> !overtaken.contains(place.rejection())),
+        arrivals.move(Stream.concat(
+                        changed.stream().filter(arrival -> !overtaken.contains(arrival.rejection())),
                         former.stream()
-                                .filter(place -> overtaken.contains(place.rejection()))
-                                .map(place -> place.withKey(null)))
+                                .filter(arrival -> overtaken.contains(arrival.rejection()))
+                                .map(arrival -> arrival.withKey(null)))
                 .toList());
         wake(former);
     }
 
-    /** Ends the holds and the places of locked rejections whose consumer has left the order {@code STRICT}. */
+    /** Ends the holds and the arrivals of locked rejections whose consumer has left the order {@code STRICT}. */
     public void endHolds(List<UUID> rejections) {
-        List<Place> former = places.findOpen(rejections);
-        places.forget(former);
+        List<Arrival> former = arrivals.findOpen(rejections);
+        arrivals.forget(former);
         wake(former);
     }
 
-    private Map<UUID, Place> findPlaces(List<UUID> rejections) {
-        return places.findOpen(rejections).stream().collect(Collectors.toMap(Place::rejection, place -> place));
+    private Map<UUID, Arrival> findArrivals(List<UUID> rejections) {
+        return arrivals.findOpen(rejections).stream().collect(Collectors.toMap(Arrival::rejection, arrival -> arrival));
     }
 
-    private static Place toPlace(Rejection rejection, UUID key, Map<UUID, Place> stored) {
-        Place own = stored.get(rejection.id());
+    private static Arrival toArrival(Rejection rejection, UUID key, Map<UUID, Arrival> stored) {
+        Arrival own = stored.get(rejection.id());
         return own == null
-                ? new Place(
+                ? new Arrival(
                         rejection.id(), rejection.consumer(), rejection.event().type(), key, rejection.firstSeenAt(), 0)
                 : own.withKey(key);
     }
 
-    private Set<UUID> findOvertaken(List<Place> wanted, Map<UUID, Place> stored) {
+    private Set<UUID> findOvertaken(List<Arrival> wanted, Map<UUID, Arrival> stored) {
         return database.shared()
                 .sql(FIND_OVERTAKEN)
-                .params(PlaceTable.toRows(wanted)
-                        .column("is_stored", Boolean.class, place -> stored.containsKey(place.rejection()))
+                .params(ArrivalTable.toRows(wanted)
+                        .column("is_stored", Boolean.class, arrival -> stored.containsKey(arrival.rejection()))
                         .asArrays(""))
                 .query(SqlValues.ID)
                 .set();
