@@ -36,17 +36,17 @@ record ConditionEvaluator(
      * @param filters whether the event fails the condition
      * @param violation why the condition cannot be tested; null if it can, or if an invalid field rejects the event
      */
-    record Result(boolean filters, @Nullable Violation violation) {
+    record Answer(boolean filters, @Nullable Violation violation) {
 
         /** The field's value violates the contract, which {@link ProjectionBuilder} reports. */
-        static final Result LEFT_TO_FIELD = new Result(false, null);
+        static final Answer LEFT_TO_FIELD = new Answer(false, null);
 
-        static Result of(Condition condition, JsonNode value) {
-            return new Result(!condition.holdsFor(value), null);
+        static Answer of(Condition condition, JsonNode value) {
+            return new Answer(!condition.holdsFor(value), null);
         }
     }
 
-    Result test(Condition condition) {
+    Answer test(Condition condition) {
         if (!condition.readsData()) {
             return testAttribute(condition);
         }
@@ -58,7 +58,7 @@ record ConditionEvaluator(
         for (JsonPointer each : pointers) {
             String need = DataForm.unmetNeed(event, data, each);
             if (need != null) {
-                return new Result(false, violation(condition, Reason.MISSING_DATA_FIELD, nameOf(condition), need));
+                return new Answer(false, violation(condition, Reason.MISSING_DATA_FIELD, nameOf(condition), need));
             }
         }
         for (JsonPointer each : pointers) {
@@ -71,7 +71,7 @@ record ConditionEvaluator(
         }
         Violation misspelt = checkSpelling(condition, read, pointer);
         if (misspelt != null) {
-            return new Result(false, misspelt);
+            return new Answer(false, misspelt);
         }
         return read == null
                 ? testValue(condition, lookUp(data, pointer), nameOf(condition), pointer)
@@ -118,20 +118,20 @@ record ConditionEvaluator(
         return null;
     }
 
-    private Result testAttribute(Condition condition) {
+    private Answer testAttribute(Condition condition) {
         String name = condition.operand();
         String text = event.attribute(name);
         JsonNode value = text == null ? MissingNode.getInstance() : StringNode.valueOf(text);
         if (condition.canTest(value)) {
-            return Result.of(condition, value);
+            return Answer.of(condition, value);
         }
         String need = "needs the attribute %1$s, but the event has none. For a value in the data, write /%1$s. %2$s"
                 .formatted(name, adviseOnOmission(condition));
-        return new Result(false, violation(condition, Reason.MISSING_DATA_FIELD, name, need));
+        return new Answer(false, violation(condition, Reason.MISSING_DATA_FIELD, name, need));
     }
 
     /** Tests a condition on a field that the consumer reads. The condition sees the same value as the consumer. */
-    private Result testField(Condition condition, FieldReference read, JsonPointer pointer) {
+    private Answer testField(Condition condition, FieldReference read, JsonPointer pointer) {
         Field field = read.field();
         JsonNode given = data.at(accepted.pointerOf(field, data));
         JsonNode value = fieldReader.apply(field);
@@ -152,16 +152,16 @@ record ConditionEvaluator(
      * Tests a condition on a field that violates the contract. Only what counts as null can filter such an event,
      * because a producer may send null in the events that a condition is meant to filter.
      */
-    private Result testInvalidField(Condition condition, FieldReference read, JsonNode given, JsonPointer pointer) {
+    private Answer testInvalidField(Condition condition, FieldReference read, JsonNode given, JsonPointer pointer) {
         if (given.isNull()) {
             return testNullField(condition, read.field());
         }
         JsonNode value = lookUp(given, read.member());
         if (condition.testsPresence() || Condition.isComparable(value)) {
-            return Result.LEFT_TO_FIELD;
+            return Answer.LEFT_TO_FIELD;
         }
         return condition.canTest(value)
-                ? Result.of(condition, value)
+                ? Answer.of(condition, value)
                 : reject(condition, Reason.INVALID_DATA_FIELD, read.field().name(), value, pointer);
     }
 
@@ -169,8 +169,8 @@ record ConditionEvaluator(
      * Tests a condition on a field that is null and does not allow that. If the field is required, a comparison needs a
      * {@code ?} to filter the event, because a producer that renames a field often leaves the old one null.
      */
-    private Result testNullField(Condition condition, Field field) {
-        Result result = Result.of(condition, NullNode.getInstance());
+    private Answer testNullField(Condition condition, Field field) {
+        Answer result = Answer.of(condition, NullNode.getInstance());
         boolean isRequired = field.defaultFor(version) == null;
         if (!result.filters() || !isRequired || condition.isOptional() || condition.testsPresence()) {
             return result;
@@ -180,9 +180,9 @@ record ConditionEvaluator(
         return reject(condition, Reason.INVALID_DATA_FIELD, field.name(), pointer, problem);
     }
 
-    private Result testValue(Condition condition, JsonNode value, String name, JsonPointer pointer) {
+    private Answer testValue(Condition condition, JsonNode value, String name, JsonPointer pointer) {
         if (condition.canTest(value)) {
-            return Result.of(condition, value);
+            return Answer.of(condition, value);
         }
         Reason reason = value.isMissingNode() ? Reason.MISSING_DATA_FIELD : Reason.INVALID_DATA_FIELD;
         return reject(condition, reason, name, value, pointer);
@@ -203,7 +203,7 @@ record ConditionEvaluator(
         return lookUp(node.path(pointer.getMatchingProperty()), pointer.tail());
     }
 
-    private Result reject(Condition condition, Reason reason, String name, JsonNode value, JsonPointer pointer) {
+    private Answer reject(Condition condition, Reason reason, String name, JsonNode value, JsonPointer pointer) {
         if (Condition.hasItems(value)) {
             return rejectList(condition, reason, name, pointer);
         }
@@ -213,17 +213,17 @@ record ConditionEvaluator(
         return reject(condition, reason, name, pointer, problem);
     }
 
-    private Result reject(Condition condition, Reason reason, String name, JsonPointer pointer, String problem) {
+    private Answer reject(Condition condition, Reason reason, String name, JsonPointer pointer, String problem) {
         String advice = "If the producer has renamed or moved the value, read it from both places:"
                 + " with @At on a top-level component of a listener's record, or with other-pointers or an adapter in a"
                 + " contract file. If the value has only one place in this version, correct the condition instead";
         String need = String.join(". ", problem, advice, adviseOnOmission(condition));
-        return new Result(false, violation(condition, reason, name, need).at(pointer.toString()));
+        return new Answer(false, violation(condition, reason, name, need).at(pointer.toString()));
     }
 
-    private Result rejectList(Condition condition, Reason reason, String name, JsonPointer list) {
+    private Answer rejectList(Condition condition, Reason reason, String name, JsonPointer list) {
         String need = "cannot search the list at %s. %s".formatted(list, Condition.ADVICE_ON_LISTS);
-        return new Result(false, violation(condition, reason, name, need).at(list.toString()));
+        return new Answer(false, violation(condition, reason, name, need).at(list.toString()));
     }
 
     private static String adviseOnOmission(Condition condition) {

@@ -35,12 +35,12 @@ public final class SignatureVerifier {
 
     private static final Pattern SPACES = Pattern.compile(" +");
 
-    private static final Failure EXPIRED = new Failure(
+    private static final Refusal EXPIRED = new Refusal(
             "expired-signature",
             "The signature is too old, or from the future: check the sender's clock and the receiver's.");
 
-    private static final Failure OTHER_KIND =
-            new Failure("wrong-signature", "The signature was made for another kind of webhook.");
+    private static final Refusal OTHER_KIND =
+            new Refusal("wrong-signature", "The signature was made for another kind of webhook.");
 
     /**
      * Why a request is not authentic.
@@ -48,10 +48,10 @@ public final class SignatureVerifier {
      * @param reason for metrics
      * @param detail for the sender; quotes neither the request nor the expected value
      */
-    public record Failure(String reason, String detail) {
+    public record Refusal(String reason, String detail) {
 
         /** Picks the failure that came closest to success, after several schemes or keys were tried. */
-        public static Failure closest(List<Failure> failures) {
+        public static Refusal closest(List<Refusal> failures) {
             List<String> order = List.of("no-credentials", "wrong-signature", "expired-signature");
             return Collections.max(failures, Comparator.comparingInt(failure -> order.indexOf(failure.reason)));
         }
@@ -74,8 +74,8 @@ public final class SignatureVerifier {
      *     wrong one, so that a sender cannot find out which tenants exist
      * @return why the request is not authentic; null if it is authentic
      */
-    public @Nullable Failure verify(IncomingWebhook request, List<String> secrets, Instant now) {
-        List<Failure> failures = new ArrayList<>();
+    public @Nullable Refusal verify(IncomingWebhook request, List<String> secrets, Instant now) {
+        List<Refusal> failures = new ArrayList<>();
         for (SignatureScheme scheme : schemes) {
             List<Key> candidates = keys.parse(scheme, secrets);
             boolean areSecretsForOtherScheme =
@@ -83,7 +83,7 @@ public final class SignatureVerifier {
             if (areSecretsForOtherScheme) {
                 continue;
             }
-            Failure failure = signedParts(scheme, request)
+            Refusal failure = signedParts(scheme, request)
                     .flatMap(part -> Stream.ofNullable(verifyPart(scheme, request, part, candidates, now)))
                     .findFirst()
                     .orElse(null);
@@ -92,7 +92,7 @@ public final class SignatureVerifier {
             }
             failures.add(failure);
         }
-        return Failure.closest(failures);
+        return Refusal.closest(failures);
     }
 
     /**
@@ -115,9 +115,9 @@ public final class SignatureVerifier {
      * of each event or the whole body, with the same secret. An attacker must not be able to present signed fields as a
      * signed body, or the reverse.
      */
-    private @Nullable Failure verifyPart(
+    private @Nullable Refusal verifyPart(
             SignatureScheme scheme, IncomingWebhook request, IncomingWebhook part, List<Key> candidates, Instant now) {
-        Failure failure = verify(scheme, part, candidates, now);
+        Refusal failure = verify(scheme, part, candidates, now);
         if (failure != null || !hasOtherKindThan(scheme)) {
             return failure;
         }
@@ -135,7 +135,7 @@ public final class SignatureVerifier {
     }
 
     /** Verifies one signature: it must be present, match one of the keys, be unambiguous, and be fresh. */
-    static @Nullable Failure verify(SignatureScheme scheme, IncomingWebhook request, List<Key> keys, Instant now) {
+    static @Nullable Refusal verify(SignatureScheme scheme, IncomingWebhook request, List<Key> keys, Instant now) {
         Template timestamp = scheme.timestamp();
         String given = request.text(scheme.from());
         byte[] signed = scheme.sendsSecret() ? new byte[0] : request.bytes(scheme.content());
@@ -143,7 +143,7 @@ public final class SignatureVerifier {
             return missing(scheme, request.firstMissing(scheme.from(), scheme.content()));
         }
         if (!matchesAny(scheme, keys, given, signed) && !matchesWithOtherPort(scheme, request, keys, given)) {
-            return new Failure("wrong-signature", "No configured secret matches. " + describeExpected(scheme));
+            return new Refusal("wrong-signature", "No configured secret matches. " + describeExpected(scheme));
         }
         // The timestamp may be in the body, which is parsed only after its signature has matched.
         if (timestamp != null && request.text(timestamp) == null) {
@@ -153,13 +153,13 @@ public final class SignatureVerifier {
         if (ambiguous != null) {
             String detail = "The signed text %s could be read in another way. %s must be one value without separators,"
                     + " unless the provider definition names it as timestamp or free-text.";
-            return new Failure("wrong-signature", detail.formatted(scheme.content(), ambiguous));
+            return new Refusal("wrong-signature", detail.formatted(scheme.content(), ambiguous));
         }
         return timestamp == null || isFresh(scheme, request, now) ? null : EXPIRED;
     }
 
-    private static Failure missing(SignatureScheme scheme, @Nullable String value) {
-        return new Failure("no-credentials", "The %s is missing. %s".formatted(value, describeExpected(scheme)));
+    private static Refusal missing(SignatureScheme scheme, @Nullable String value) {
+        return new Refusal("no-credentials", "The %s is missing. %s".formatted(value, describeExpected(scheme)));
     }
 
     private static String describeExpected(SignatureScheme scheme) {
@@ -245,7 +245,7 @@ public final class SignatureVerifier {
         }
         SignatureScheme primary = schemes.getFirst();
         IncomingWebhook signed = signedParts(primary, request).findFirst().orElse(request);
-        Failure failure = verify(primary, signed, keys.parse(primary, secrets), Instant.EPOCH);
+        Refusal failure = verify(primary, signed, keys.parse(primary, secrets), Instant.EPOCH);
         return failure == null || failure.equals(EXPIRED) ? SchemeChoice.PRIMARY : SchemeChoice.OTHER;
     }
 }

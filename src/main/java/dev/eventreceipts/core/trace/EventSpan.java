@@ -34,9 +34,9 @@ public final class EventSpan {
     /**
      * Marks a span as failed. A target's response and a handler's exception are left out, because they may quote data.
      */
-    private static final class Failure extends RuntimeException {
+    private static final class SpanError extends RuntimeException {
 
-        Failure(String result) {
+        SpanError(String result) {
             super(result, /* cause */ null, /* suppression */ false, /* stack trace */ false);
         }
     }
@@ -132,7 +132,7 @@ public final class EventSpan {
     public void end(String result, boolean isSuccess) {
         handover.stop();
         if (!isSuccess) {
-            observation.error(new Failure(result));
+            observation.error(new SpanError(result));
         }
         with("result", result);
         observation.stop();

@@ -11,7 +11,7 @@ import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.producer.Provider;
 import dev.eventreceipts.core.producer.ProviderSecretResolver;
 import dev.eventreceipts.core.provider.IncomingWebhook;
-import dev.eventreceipts.core.provider.SignatureVerifier.Failure;
+import dev.eventreceipts.core.provider.SignatureVerifier.Refusal;
 import dev.eventreceipts.core.provider.StandardWebhooks;
 import dev.eventreceipts.core.traffic.ProducerActivity;
 import dev.eventreceipts.support.host.Host;
@@ -208,16 +208,16 @@ public class ProducerAuthentication {
 
     private String findSigner(List<CloudEventsProducer> signers, HttpServletRequest request, byte[] body) {
         var signed = new IncomingWebhook(request::getHeader, null, null, body);
-        List<Failure> found = new ArrayList<>();
+        List<Refusal> found = new ArrayList<>();
         for (CloudEventsProducer producer : signers) {
-            Failure failure =
+            Refusal failure =
                     StandardWebhooks.DEFINITION.verifier().verify(signed, producer.signingKeys(), clock.instant());
             if (failure == null) {
                 return producer.name();
             }
             found.add(failure);
         }
-        Failure closest = Failure.closest(found);
+        Refusal closest = Refusal.closest(found);
         recordWrongCredentials(request, null);
         throw unauthorized(request, closest.reason(), closest.detail());
     }
@@ -264,7 +264,7 @@ public class ProducerAuthentication {
             List<String> secrets,
             HttpServletRequest request,
             IncomingWebhook webhook) {
-        Failure failure = provider.definition().verifier().verify(webhook, secrets, clock.instant());
+        Refusal failure = provider.definition().verifier().verify(webhook, secrets, clock.instant());
         // Notes the failure as a sign of a wrong secret, unless the request has no signature or is for an unknown
         // tenant. Such a request does not come from the provider.
         boolean hasSignature = failure == null || !failure.reason().equals("no-credentials");

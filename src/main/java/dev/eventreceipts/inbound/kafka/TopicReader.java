@@ -106,7 +106,7 @@ final class TopicReader {
      *
      * @param seenAt the time of the first check after the failure; null before that check
      */
-    private record Failure(Problem problem, @Nullable Instant seenAt) {}
+    private record NoticedProblem(Problem problem, @Nullable Instant seenAt) {}
 
     private final Topic topic;
     private final RecordListener listener;
@@ -115,7 +115,7 @@ final class TopicReader {
     private final ConcurrentMessageListenerContainer<byte[], byte[]> container;
 
     /** The latest failure, which the consumer's thread sets; null once records have been stored. */
-    private final AtomicReference<@Nullable Failure> lastFailure = new AtomicReference<>();
+    private final AtomicReference<@Nullable NoticedProblem> lastFailure = new AtomicReference<>();
 
     /** When the current series of failed checks began; null if the last check found no problem. */
     private @Nullable Instant failingSince;
@@ -244,7 +244,7 @@ final class TopicReader {
     }
 
     private void onFailure(Problem problem) {
-        lastFailure.set(new Failure(problem, null));
+        lastFailure.set(new NoticedProblem(problem, null));
     }
 
     // The following methods are called by TopicReaderManager, on one thread at a time.
@@ -305,12 +305,12 @@ final class TopicReader {
     }
 
     private Optional<Problem> findRecentFailure(Instant now) {
-        Failure last = lastFailure.get();
+        NoticedProblem last = lastFailure.get();
         if (last == null) {
             return Optional.empty();
         }
         Instant seenAt = Objects.requireNonNullElse(last.seenAt(), now);
-        lastFailure.compareAndSet(last, new Failure(last.problem(), seenAt));
+        lastFailure.compareAndSet(last, new NoticedProblem(last.problem(), seenAt));
         return seenAt.plus(FAILURE_COUNTS_FOR).isAfter(now) ? Optional.of(last.problem()) : Optional.empty();
     }
 

@@ -61,17 +61,17 @@ final class GitHubHook {
      * exception has no cause for the same reason.
      */
     @SuppressWarnings("serial")
-    static final class Failure extends RuntimeException {
+    static final class RequestFailedException extends RuntimeException {
 
         /** How long the rate limit forbids further requests; zero if the failure has another reason. */
         final Duration pause;
 
-        private Failure(String message, Duration pause) {
+        private RequestFailedException(String message, Duration pause) {
             super(message);
             this.pause = pause;
         }
 
-        private Failure(String message) {
+        private RequestFailedException(String message) {
             this(message, Duration.ZERO);
         }
     }
@@ -101,7 +101,7 @@ final class GitHubHook {
             Item[] items = JsonMapper.shared().readValue(response.body, Item[].class);
             return new Page(List.of(items), next.find() ? next.group(1) : null, response.pause);
         } catch (JacksonException _) {
-            throw new Failure("The response is not a list of deliveries. Check redelivery.url.");
+            throw new RequestFailedException("The response is not a list of deliveries. Check redelivery.url.");
         }
     }
 
@@ -119,7 +119,7 @@ final class GitHubHook {
 
     private Response send(HttpMethod method, String url) {
         if (!url.startsWith(URI.create(settings.url()).resolve("/").toString())) {
-            throw new Failure("The link to the next page leads to another host. Check the host in redelivery.url.");
+            throw new RequestFailedException("The link to the next page leads to another host. Check the host in redelivery.url.");
         }
         try {
             ClientHttpRequest request = requests.createRequest(URI.create(url), method);
@@ -131,7 +131,7 @@ final class GitHubHook {
                 int status = response.getStatusCode().value();
                 Duration pause = readPause(response.getHeaders());
                 if (status >= 400 && !pause.isZero()) {
-                    throw new Failure(
+                    throw new RequestFailedException(
                             "GitHub's rate limit is exhausted. If this persists, use a token of another account.",
                             pause);
                 }
@@ -139,7 +139,7 @@ final class GitHubHook {
                 return new Response(status, response.getBody().readNBytes(MAX_BODY_BYTES), links, pause);
             }
         } catch (IOException | IllegalArgumentException | CancellationException e) {
-            throw new Failure("The request to GitHub failed with %s. Check redelivery.url and the network."
+            throw new RequestFailedException("The request to GitHub failed with %s. Check redelivery.url and the network."
                     .formatted(e.getClass().getSimpleName()));
         }
     }
@@ -171,7 +171,7 @@ final class GitHubHook {
                 case 403, 404 -> " Check redelivery.url, and that the token may read and write webhooks.";
                 default -> "";
             };
-            throw new Failure("GitHub answered %s to the request to %s.%s".formatted(status, request, advice));
+            throw new RequestFailedException("GitHub answered %s to the request to %s.%s".formatted(status, request, advice));
         }
     }
 }

@@ -141,7 +141,7 @@ class Redeliverer {
     private Duration takeStep(Hook hook, Check check) {
         try {
             return check.nextPage() == null ? requestNext(hook, check) : listPage(hook, check, check.nextPage());
-        } catch (GitHubHook.Failure e) {
+        } catch (GitHubHook.RequestFailedException e) {
             log.warn("The check for missed events of {} has failed. {}", hook.producer, e.getMessage());
             redeliveryTables.storeFailure(check, String.valueOf(e.getMessage()), e.pause.isZero());
             return e.pause.isZero() ? INTERVAL : e.pause;

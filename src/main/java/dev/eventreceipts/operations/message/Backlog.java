@@ -36,7 +36,7 @@ public record Backlog(
         @Nullable String target,
         String destination,
         OutcomeCounts counts,
-        List<Failure> failures,
+        List<FailureGroup> failures,
         int moreCauses,
         List<BlockedKey> blockedKeys,
         @Nullable Instant nextAttemptAt,
@@ -54,7 +54,7 @@ public record Backlog(
      * @param newest the message that has failed last; absent if it has been retried in the meantime
      */
     @Schema(name = "BacklogFailure")
-    public record Failure(Cause cause, @Nullable MessageView newest) {}
+    public record FailureGroup(Cause cause, @Nullable MessageView newest) {}
 
     /** When the next probe is due; null unless the circuit breaker is open and that time is still ahead. */
     public @Nullable Instant nextProbeAt() {

@@ -9,7 +9,7 @@ import dev.eventreceipts.outbound.outbox.Cause;
 import dev.eventreceipts.outbound.outbox.KeyRenewer;
 import dev.eventreceipts.outbound.outbox.KeyRenewer.Renewal;
 import dev.eventreceipts.outbound.outbox.MessageQueries;
-import dev.eventreceipts.outbound.outbox.MessageQueries.Failure;
+import dev.eventreceipts.outbound.outbox.MessageQueries.FailedAttempt;
 import dev.eventreceipts.outbound.outbox.MessageQueries.Overdue;
 import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.outbound.outbox.OutcomeCounts;
@@ -76,7 +76,7 @@ class MessageDetector implements IncidentDetector {
      * @param postponed the messages that the target has asked to get later; they are not among the failures
      */
     private record Symptoms(
-            String consumer, List<Cause> failures, List<Failure> lastFailures, List<Cause> postponed, Instant now) {
+            String consumer, List<Cause> failures, List<FailedAttempt> lastFailures, List<Cause> postponed, Instant now) {
 
         boolean isBusy() {
             return !postponed.isEmpty();
@@ -147,7 +147,7 @@ class MessageDetector implements IncidentDetector {
         List<Cause> postponed = causes.stream().filter(Cause::postponed).toList();
         List<Cause> failures =
                 causes.stream().filter(cause -> !cause.postponed()).toList();
-        List<Failure> lastFailures = failures.isEmpty() ? List.of() : messageQueries.findLastFailures(consumer);
+        List<FailedAttempt> lastFailures = failures.isEmpty() ? List.of() : messageQueries.findLastFailures(consumer);
         return new Symptoms(consumer, failures, lastFailures, postponed, clock.instant());
     }
 
@@ -160,16 +160,16 @@ class MessageDetector implements IncidentDetector {
      * confirmed nothing since.
      */
     private Optional<Instant> findOutageStart(Symptoms symptoms) {
-        List<Failure> unavailableInARow = symptoms.lastFailures().stream()
+        List<FailedAttempt> unavailableInARow = symptoms.lastFailures().stream()
                 .limit(CircuitBreaker.FAILURES_UNTIL_OPEN)
-                .takeWhile(Failure::isUnavailable)
+                .takeWhile(FailedAttempt::isUnavailable)
                 .toList();
         Stream<Instant> startByBreakerRule = unavailableInARow.stream()
                 .skip(CircuitBreaker.FAILURES_UNTIL_OPEN - 1)
-                .map(Failure::failedAt);
+                .map(FailedAttempt::failedAt);
         Stream<Instant> startsOfLongRetries = unavailableInARow.stream()
                 .filter(failure -> MessageState.ON_THE_WAY.contains(failure.state()))
-                .map(symptoms.isBusy() ? Failure::firstFailedAt : Failure::changedAt)
+                .map(symptoms.isBusy() ? FailedAttempt::firstFailedAt : FailedAttempt::changedAt)
                 .filter(symptoms::hasRetryPeriodPassed);
         return Stream.concat(startByBreakerRule, startsOfLongRetries)
                 .max(Comparator.naturalOrder())
@@ -203,7 +203,7 @@ class MessageDetector implements IncidentDetector {
      * Whether a failure is specific to its message, and not due to an outage: the target was available for this
      * message, or has confirmed other messages between its attempts.
      */
-    private boolean hasFailedByItself(String consumer, Failure failure) {
+    private boolean hasFailedByItself(String consumer, FailedAttempt failure) {
         if (!failure.isUnavailable()) {
             return true;
         }
@@ -275,7 +275,7 @@ class MessageDetector implements IncidentDetector {
     private Finding describeOutage(Symptoms symptoms, Instant start) {
         String consumer = symptoms.consumer();
         String target = contracts.freshIfAvailable().findTarget(consumer).orElse(consumer);
-        Failure latest = symptoms.lastFailures().getFirst();
+        FailedAttempt latest = symptoms.lastFailures().getFirst();
         return new Finding(
                 IncidentKind.TARGET_UNREACHABLE,
                 consumer,

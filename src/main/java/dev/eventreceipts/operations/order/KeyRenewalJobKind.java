@@ -32,7 +32,7 @@ import org.springframework.stereotype.Component;
  * can commit any more.
  */
 @Component
-class KeyRenewalJobKind implements JobKind<KeyRenewalJobKind.Renewal> {
+class KeyRenewalJobKind implements JobKind<KeyRenewalJobKind.RenewalRequest> {
 
     /** The consumer waits, so the steps are larger than those of an operator's job. */
     private static final int PAGES_PER_STEP = 10;
@@ -46,7 +46,7 @@ class KeyRenewalJobKind implements JobKind<KeyRenewalJobKind.Renewal> {
     private final RevisionFence fence;
 
     /** Messages and rejections each have a job of their own. */
-    record Renewal(String consumer, boolean ofRejections) {}
+    record RenewalRequest(String consumer, boolean ofRejections) {}
 
     KeyRenewalJobKind(
             JobService jobs,
@@ -71,17 +71,17 @@ class KeyRenewalJobKind implements JobKind<KeyRenewalJobKind.Renewal> {
         RevisionPeriod revision = change.revision();
         String consumer = revision.consumer();
         if (revision.changesKeys()) {
-            start(new Renewal(consumer, false));
+            start(new RenewalRequest(consumer, false));
         }
         // After a change of key, even the first rejection may be about to commit.
         if (revision.changesKeys()
                 || (revision.outline().hasMode(EventOrder.STRICT)
                         && !findRejections(consumer, Position.BEGINNING, 1).isEmpty())) {
-            start(new Renewal(consumer, true));
+            start(new RenewalRequest(consumer, true));
         }
     }
 
-    private void start(Renewal renewal) {
+    private void start(RenewalRequest renewal) {
         pauses.countRenewal(renewal.consumer, 1);
         jobs.enqueue(new JobRequest<>(this, renewal, Revision.DEPLOYMENT, null), 0, Job.MAX_RATE);
     }
@@ -102,7 +102,7 @@ class KeyRenewalJobKind implements JobKind<KeyRenewalJobKind.Renewal> {
     }
 
     @Override
-    public Step findNextStep(Job job, Renewal renewal, Portion portion) {
+    public Step findNextStep(Job job, RenewalRequest renewal, Portion portion) {
         String consumer = renewal.consumer;
         Position start = portion.cursor() == null ? Position.BEGINNING : Position.parse(portion.cursor());
         int limit = portion.size() == 1 ? 1 : Math.min(portion.size(), Paging.MAX_LIMIT) * PAGES_PER_STEP;

@@ -78,7 +78,7 @@ final class ConstraintChecker {
         return isCheckable ? primary : null;
     }
 
-    List<Validation.Failure> check(Object value) {
+    List<Validation.BrokenConstraint> check(Object value) {
         List<ConstraintViolation<?>> violations = new ArrayList<>();
         try {
             violations.addAll(validator.validate(value));
@@ -92,11 +92,11 @@ final class ConstraintChecker {
         } catch (RuntimeException e) {
             // Report an exception from the application's own constraint as a violation, so that the event is still
             // stored.
-            return List.of(new Validation.Failure(
+            return List.of(new Validation.BrokenConstraint(
                     "", "Valid", NestedExceptionUtils.getMostSpecificCause(e).toString()));
         }
         return violations.stream()
-                .map(violation -> new Validation.Failure(
+                .map(violation -> new Validation.BrokenConstraint(
                         findProperty(violation),
                         violation
                                 .getConstraintDescriptor()
@@ -104,7 +104,7 @@ final class ConstraintChecker {
                                 .annotationType()
                                 .getSimpleName(),
                         violation.getMessage()))
-                .sorted(Comparator.comparing(Validation.Failure::property).thenComparing(Validation.Failure::message))
+                .sorted(Comparator.comparing(Validation.BrokenConstraint::property).thenComparing(Validation.BrokenConstraint::message))
                 .toList();
     }
 

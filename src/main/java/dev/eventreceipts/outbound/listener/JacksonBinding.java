@@ -394,7 +394,7 @@ final class JacksonBinding implements Binding {
     }
 
     private static void reportConstraints(Validation.InvalidObjectException invalid, BoundValue at) {
-        for (Validation.Failure failure : invalid.failures) {
+        for (Validation.BrokenConstraint failure : invalid.failures) {
             Optional<BoundValue> property = at.shape()
                     .findProperty(each -> each.name().equals(failure.property()))
                     .map(at::enter);

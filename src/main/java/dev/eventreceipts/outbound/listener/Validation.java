@@ -30,15 +30,15 @@ final class Validation extends ValueDeserializerModifier {
     private final Map<Class<?>, Optional<ConstraintChecker>> byClass = new ConcurrentHashMap<>();
 
     /** @param property its name in Java; empty for a constraint of the whole object */
-    record Failure(String property, String constraint, String message) {}
+    record BrokenConstraint(String property, String constraint, String message) {}
 
     /** Thrown if an object violates constraints. Jackson wraps the exception, and adds the object's path. */
     static final class InvalidObjectException extends RuntimeException {
 
         final Class<?> type;
-        final List<Failure> failures;
+        final List<BrokenConstraint> failures;
 
-        InvalidObjectException(Class<?> type, List<Failure> failures) {
+        InvalidObjectException(Class<?> type, List<BrokenConstraint> failures) {
             this.type = type;
             this.failures = failures;
         }
@@ -52,7 +52,7 @@ final class Validation extends ValueDeserializerModifier {
     @Nullable
     Object check(@Nullable Object value) {
         if (value != null) {
-            List<Failure> failures = findConstraints(value.getClass())
+            List<BrokenConstraint> failures = findConstraints(value.getClass())
                     .map(found -> found.check(value))
                     .orElse(List.of());
             if (!failures.isEmpty()) {

@@ -23,13 +23,13 @@ final class CacheEvictions implements TransactionSynchronization {
 
     private static final Logger log = LoggerFactory.getLogger(CacheEvictions.class);
 
-    private final Set<Entry> evicted = ConcurrentHashMap.newKeySet();
+    private final Set<Eviction> evicted = ConcurrentHashMap.newKeySet();
 
     /** A cache may call a loader on another thread. */
-    private final Set<Entry> written = ConcurrentHashMap.newKeySet();
+    private final Set<Eviction> written = ConcurrentHashMap.newKeySet();
 
     /** @param key null for all keys */
-    private record Entry(Cache cache, @Nullable Object key) {}
+    private record Eviction(Cache cache, @Nullable Object key) {}
 
     /** Null unless the current transaction is a handler's. */
     static @Nullable CacheEvictions current() {
@@ -54,7 +54,7 @@ final class CacheEvictions implements TransactionSynchronization {
 
     private @Nullable Object proceed(Cache cache, MethodInvocation call) throws Throwable {
         @Nullable Object[] arguments = call.getArguments();
-        var entry = new Entry(cache, arguments.length == 0 ? null : arguments[0]);
+        var entry = new Eviction(cache, arguments.length == 0 ? null : arguments[0]);
         switch (call.getMethod().getName()) {
             case "evict", "evictIfPresent", "clear", "invalidate" -> evicted.add(entry);
             case "put" -> written.add(entry);
@@ -110,7 +110,7 @@ final class CacheEvictions implements TransactionSynchronization {
 
     /** Uses the two methods that a cache must not defer. */
     private void evict() {
-        for (Entry entry : List.copyOf(evicted)) {
+        for (Eviction entry : List.copyOf(evicted)) {
             try {
                 if (entry.key == null) {
                     entry.cache.invalidate();

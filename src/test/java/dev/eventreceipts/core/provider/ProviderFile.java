@@ -82,7 +82,7 @@ record ProviderFile(
 
         /** Verifies the request with another body, secret or time. Returns "valid", or the reason of the failure. */
         String check(String text, String key, long secondsLater) {
-            SignatureVerifier.Failure failure = ProviderDefinition.valueOf(provider)
+            SignatureVerifier.Refusal failure = ProviderDefinition.valueOf(provider)
                     .verifier()
                     .verify(request(text), List.of(key), Instant.ofEpochSecond(now + secondsLater));
             return failure == null ? "valid" : failure.reason();
