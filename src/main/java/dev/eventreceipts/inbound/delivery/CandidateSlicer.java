@@ -1,5 +1,7 @@
 package dev.eventreceipts.inbound.delivery;
 
+import dev.eventreceipts.inbound.delivery.Verdicts.ContractCheck;
+import dev.eventreceipts.inbound.delivery.Verdicts.UncheckedEvent;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
@@ -25,10 +27,10 @@ final class CandidateSlicer {
     record Slice(List<Candidate> candidates, boolean continuesEvent) {}
 
     private final Verdicts verdicts;
-    private final Queue<Function<Contracts, Verdicts.OfEvent>> remaining;
+    private final Queue<UncheckedEvent> remaining;
 
     /** The event with which the previous slice has ended, if some of its verdicts are still to be taken. */
-    private Verdicts.@Nullable OfEvent begun;
+    private @Nullable ContractCheck begun;
 
     private long weightOfSlice;
 
@@ -40,9 +42,9 @@ final class CandidateSlicer {
     /** Estimates the {@link Candidate#weight} of all events. */
     long estimateWeight(Contracts snapshot) {
         long weight = 0;
-        for (Function<Contracts, Verdicts.OfEvent> each : verdicts.events()) {
-            Verdicts.OfEvent event = each.apply(snapshot);
-            weight += Math.max(1, event.verdicts().size()) * Candidate.estimateWeight(event.delivery());
+        for (UncheckedEvent each : verdicts.events()) {
+            ContractCheck event = each.beginCheck(snapshot);
+            weight += Math.max(1, event.unasked().size()) * Candidate.estimateWeight(event.delivery());
         }
         return weight;
     }
@@ -61,21 +63,21 @@ final class CandidateSlicer {
         LongConsumer count = memory.andThen(weight -> weightOfSlice += weight);
         while (hasNext() && weightOfSlice < Candidate.SLICE_WEIGHT) {
             slice.candidates()
-                    .add(take(begun != null ? begun : remaining.remove().apply(snapshot), count));
+                    .add(take(begun != null ? begun : remaining.remove().beginCheck(snapshot), count));
         }
         return slice;
     }
 
-    private Candidate take(Verdicts.OfEvent event, LongConsumer count) {
-        if (event.verdicts().isEmpty()) {
+    private Candidate take(ContractCheck event, LongConsumer count) {
+        if (event.unasked().isEmpty()) {
             count.accept(Candidate.estimateWeight(event.delivery()));
         }
         List<Verdict> taken = new ArrayList<>(1);
-        while (!event.verdicts().isEmpty() && weightOfSlice < 2 * Candidate.SLICE_WEIGHT) {
-            taken.add(event.verdicts().remove().get());
+        while (!event.unasked().isEmpty() && weightOfSlice < 2 * Candidate.SLICE_WEIGHT) {
+            taken.add(event.askNextConsumer());
             count.accept(Candidate.weigh(taken.getLast(), Objects.requireNonNull(event.event()), event.delivery()));
         }
-        begun = event.verdicts().isEmpty() ? null : event;
+        begun = event.unasked().isEmpty() ? null : event;
         return event.toCandidate().apply(taken);
     }
 }
