@@ -1,5 +1,6 @@
 package dev.eventreceipts.inbound.delivery;
 
+import dev.eventreceipts.core.ledger.Weight;
 import dev.eventreceipts.inbound.delivery.Verdicts.ContractCheck;
 import dev.eventreceipts.inbound.delivery.Verdicts.UncheckedEvent;
 import dev.eventreceipts.core.contract.Contracts;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Cuts events with their verdicts into slices for the ledger, in the order of the events, so that neither the memory
  * nor a statement grows with events times consumers.
  *
- * <p>A slice ends after the event with which it reaches {@link Candidate#SLICE_WEIGHT}. At twice that weight, it ends
+ * <p>A slice ends after the event with which it reaches {@link Weight#OF_SLICE}. At twice that weight, it ends
  * within the event, and the next slice has the same event with the verdicts of the remaining consumers.
  */
 final class CandidateSlicer {
@@ -39,12 +40,12 @@ final class CandidateSlicer {
         this.remaining = new ArrayDeque<>(verdicts.events());
     }
 
-    /** Estimates the {@link Candidate#weight} of all events. */
+    /** Estimates the {@link Weight} of all events. */
     long estimateWeight(Contracts snapshot) {
         long weight = 0;
         for (UncheckedEvent each : verdicts.events()) {
             ContractCheck event = each.beginCheck(snapshot);
-            weight += Math.max(1, event.unasked().size()) * Candidate.estimateWeight(event.delivery());
+            weight += Math.max(1, event.unasked().size()) * Weight.estimate(event.delivery());
         }
         return weight;
     }
@@ -55,13 +56,13 @@ final class CandidateSlicer {
 
     /**
      * @param snapshot the contracts for the events that begin in this slice
-     * @param memory gets the {@link Candidate#weight} of each verdict, and may wait before the next one is taken
+     * @param memory gets the {@link Weight} of each verdict, and may wait before the next one is taken
      */
     Slice next(Contracts snapshot, LongConsumer memory) {
         Slice slice = new Slice(new ArrayList<>(1), begun != null);
         weightOfSlice = 0;
         LongConsumer count = memory.andThen(weight -> weightOfSlice += weight);
-        while (hasNext() && weightOfSlice < Candidate.SLICE_WEIGHT) {
+        while (hasNext() && weightOfSlice < Weight.OF_SLICE) {
             slice.candidates()
                     .add(take(begun != null ? begun : remaining.remove().beginCheck(snapshot), count));
         }
@@ -70,12 +71,12 @@ final class CandidateSlicer {
 
     private Candidate take(ContractCheck event, LongConsumer count) {
         if (event.unasked().isEmpty()) {
-            count.accept(Candidate.estimateWeight(event.delivery()));
+            count.accept(Weight.estimate(event.delivery()));
         }
         List<Verdict> taken = new ArrayList<>(1);
-        while (!event.unasked().isEmpty() && weightOfSlice < 2 * Candidate.SLICE_WEIGHT) {
+        while (!event.unasked().isEmpty() && weightOfSlice < 2 * Weight.OF_SLICE) {
             taken.add(event.askNextConsumer());
-            count.accept(Candidate.weigh(taken.getLast(), Objects.requireNonNull(event.event()), event.delivery()));
+            count.accept(Weight.of(taken.getLast(), Objects.requireNonNull(event.event()), event.delivery()));
         }
         begun = event.unasked().isEmpty() ? null : event;
         return event.toCandidate().apply(taken);

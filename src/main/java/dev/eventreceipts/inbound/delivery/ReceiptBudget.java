@@ -1,5 +1,6 @@
 package dev.eventreceipts.inbound.delivery;
 
+import dev.eventreceipts.core.ledger.Weight;
 import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.support.host.HeapBudget;
 import dev.eventreceipts.support.web.ProblemException;
@@ -59,7 +60,7 @@ final class ReceiptBudget {
             this.maxWait = maxWait;
         }
 
-        /** Reserves the memory for further events, given an estimate of their {@link Candidate#weight}. */
+        /** Reserves the memory for further events, given an estimate of their {@link Weight}. */
         void expect(int moreEvents, long weight) {
             events += moreEvents;
             expectedWeight = Math.max(expectedWeight, actualWeight + weight);
@@ -81,7 +82,7 @@ final class ReceiptBudget {
         }
 
         private void reserve() {
-            long slice = COPIES * Math.min(expectedWeight, 2 * Candidate.SLICE_WEIGHT);
+            long slice = COPIES * Math.min(expectedWeight, 2 * Weight.OF_SLICE);
             ProblemType.OVERLOADED.throwIf(
                     !reservation.tryGrowTo(slice + bytesOfResults(expectedWeight), maxWait),
                     "Other deliveries use the memory for receipts. Send the request again, or increase the heap size.");

@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.replay;
 
+import dev.eventreceipts.core.ledger.Weight;
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventSummary;
@@ -45,7 +46,7 @@ public class DryRunService {
     /** The most inputs that one dry run processes together. It processes fewer if their payloads are large. */
     public static final int INPUTS_AT_ONCE = 10;
 
-    /** The largest {@link Candidate#weight} of one input for several consumers, which is replayed as a whole. */
+    /** The largest {@link Weight} of one input for several consumers, which is replayed as a whole. */
     private static final long MAX_WEIGHT = HeapBudget.OF_JVM.replayedInput();
 
     private static final String TOO_HEAVY = "The receipts of this input for all its consumers exceed an eighth of the"
@@ -111,7 +112,7 @@ public class DryRunService {
                 .toList());
     }
 
-    /** Reads the inputs in order, and passes them on whenever they reach {@link Candidate#SLICE_WEIGHT}. */
+    /** Reads the inputs in order, and passes them on whenever they reach {@link Weight#OF_SLICE}. */
     void forEachSlice(
             List<Rejection> rejections,
             BiFunction<Rejection, Contracts, StoredInput> read,
@@ -121,11 +122,11 @@ public class DryRunService {
         while (remaining.hasNext()) {
             List<StoredInput> slice = new ArrayList<>();
             long weight = 0;
-            while (remaining.hasNext() && weight < Candidate.SLICE_WEIGHT) {
+            while (remaining.hasNext() && weight < Weight.OF_SLICE) {
                 StoredInput input = read.apply(remaining.next(), snapshot);
                 slice.add(input);
                 weight += input.validEvents().stream()
-                        .mapToLong(Candidate::weight)
+                        .mapToLong(Weight::of)
                         .sum();
             }
             action.accept(slice);
@@ -247,7 +248,7 @@ public class DryRunService {
                 for (Iterator<Verdict> due = evaluate.apply(item.event()).iterator(); due.hasNext(); ) {
                     Verdict verdict = due.next();
                     verdicts.add(verdict);
-                    weight += Candidate.weigh(verdict, item.event(), item.delivery());
+                    weight += Weight.of(verdict, item.event(), item.delivery());
                     if (weight > MAX_WEIGHT && verdicts.size() > 1) {
                         return tooHeavy(rejection, whole, item.event().summary());
                     }

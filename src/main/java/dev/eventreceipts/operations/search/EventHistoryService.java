@@ -1,5 +1,6 @@
 package dev.eventreceipts.operations.search;
 
+import dev.eventreceipts.core.ledger.UniqueIds;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.ledger.Candidate;
@@ -97,7 +98,7 @@ public class EventHistoryService {
         RecordedEvent event = history.receipts().getFirst().event();
         List<UUID> receiptIds =
                 history.receipts().stream().map(StoredReceipt::id).toList();
-        return Candidate.Valid.findOriginalId(event.eventId()).stream()
+        return UniqueIds.findOriginalId(event.eventId()).stream()
                 .flatMap(id -> findRejections(event.source(), id).stream())
                 .filter(rejection -> !Collections.disjoint(rejection.receipts(), receiptIds))
                 .toList();

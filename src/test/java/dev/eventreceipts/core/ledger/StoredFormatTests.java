@@ -129,7 +129,7 @@ class StoredFormatTests {
         Candidate.Valid webhook = candidate(event(DATA), "", stripe);
 
         pin(webhook.fingerprints().ofWebhook(), "-4912612333934069054");
-        pin(webhook.withUniqueId().event().id(), "evt-1~17603831b6522d18");
+        pin(UniqueIds.withUniqueId(webhook).event().id(), "evt-1~17603831b6522d18");
         pin(
                 stripe.attributes("urn:shop", delivery(DATA).asWholeBatch()).get("id"),
                 "5ac4a826dfbbba1dda0fa6666405bddc955ef32a3fd435c2bf73c854155ef3ad");
