@@ -42,25 +42,25 @@ public interface ReceiptRepository
     Optional<StoredReceipt> findById(UUID id);
 
     /**
-     * Up to 51 receipts with the hash of this source and id. The caller compares both, because PostgreSQL would read
+     * The first receipts with the hash of this source and id. The caller compares both, because PostgreSQL would read
      * all events for such a condition. The subqueries hide the range of ids, so that it reuses its plan.
      */
     default List<ReceiptRow> findBySourceAndId(String source, String id) {
         return select(ReceiptRow.class, ReceiptRow.SELECT + """
                 where r.id between (select cast(?1 as java.util.UUID)) and (select cast(?2 as java.util.UUID))
-                order by r.id limit 51""", Ids.lowest(source, id), Ids.highest(source, id));
+                order by r.id""" + ReceiptRow.LIMIT, Ids.lowest(source, id), Ids.highest(source, id));
     }
 
-    /** Up to 51 receipts of one subject. PostgreSQL has an index for the first condition, and H2 for the second. */
+    /** The first receipts of one subject. PostgreSQL has an index for the first condition, and H2 for the second. */
     default List<ReceiptRow> findBySubject(String subject) {
         return select(ReceiptRow.class, ReceiptRow.SELECT + """
                 where left(e.subject, 200) = left(?1, 200) and e.subject = ?1
-                order by e.subject limit 51""", subject);
+                order by e.subject""" + ReceiptRow.LIMIT, subject);
     }
 
-    /** The newest 51 receipts. */
+    /** The newest receipts. */
     default List<ReceiptRow> findNewest() {
-        return select(ReceiptRow.class, ReceiptRow.SELECT + "order by r.recordedAt desc, r.id desc limit 51");
+        return select(ReceiptRow.class, ReceiptRow.SELECT + "order by r.recordedAt desc, r.id desc" + ReceiptRow.LIMIT);
     }
 
     /** All receipts, by the time of their recording. */

@@ -1,5 +1,6 @@
 package dev.eventreceipts.core.ledger;
 
+import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.support.query.Position;
@@ -41,10 +42,13 @@ public record ReceiptRow(
     static final String SELECT = """
             select new dev.eventreceipts.core.ledger.ReceiptRow(r.id, r.consumer, r.schemaVersion, r.resultVersion,
                 r.filteredBy, r.messageOutcome, r.recordedAt, r.duplicates, r.lastDuplicateAt, r.inputDiffered, e.producer,
-                coalesce(e.arrivedAt, e.receivedAt), r.bytes + e.bytes, left(r.projection, 2000), left(r.adaptations, 2000),
-                left(e.schemaVersion, 2000), left(e.source, 2000), left(e.eventId, 2000), left(e.type, 2000), left(e.subject, 2000))
+                coalesce(e.arrivedAt, e.receivedAt), r.bytes + e.bytes, left(r.projection, %1$s), left(r.adaptations, %1$s),
+                left(e.schemaVersion, %1$s), left(e.source, %1$s), left(e.eventId, %1$s), left(e.type, %1$s), left(e.subject, %1$s))
             from StoredReceipt r join r.event e
-            """;
+            """.formatted(MAX_LENGTH);
+
+    /** The end of such a query. It reads one row more than a page has, to tell whether that page is the last. */
+    static final String LIMIT = " limit " + (Paging.DEFAULT_LIMIT + 1);
 
     /** Whether the row is so small that no text was cut. */
     public boolean isWhole() {

@@ -1,6 +1,15 @@
 package dev.eventreceipts.inbound.delivery;
 
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import java.util.Queue;
+import java.util.List;
+import dev.eventreceipts.core.ledger.Candidate;
+import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.contract.ConsumerContract;
 import java.util.ArrayDeque;
 import java.util.Objects;

@@ -20,7 +20,7 @@ import org.springframework.stereotype.Service;
 class ReceiptListService {
 
     /** A finder returns up to one row more, which shows that it has not returned all. */
-    private static final int MAX_ROWS = 50;
+    private static final int MAX_ROWS = Paging.DEFAULT_LIMIT;
 
     private static final Comparator<ReceiptRow> NEWEST_FIRST =
             Comparator.comparing(ReceiptRow::position, Position.order(Direction.DESC));

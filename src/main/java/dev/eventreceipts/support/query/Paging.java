@@ -17,7 +17,7 @@ public record Paging(
         @Nullable String cursor) {
 
     public static final int MAX_LIMIT = 200;
-    static final int DEFAULT_LIMIT = 50;
+    public static final int DEFAULT_LIMIT = 50;
 
     public Paging {
         checkLimit(limit);

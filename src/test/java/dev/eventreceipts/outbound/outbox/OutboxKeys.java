@@ -14,7 +14,7 @@ public final class OutboxKeys {
     /** The message's ordering key, and the number by which the messages of that key are sorted. */
     public static String describeOrder(NewMessage message) {
         Ordering.Key key = message.verdict().key();
-        return OutboxMessageTable.orderingKeyOf(message, key) + " " + OutboxMessageTable.versionOf(message, key);
+        return OutboxMessageTable.orderingKeyOf(message, key) + " " + OutboxMessageTable.sortValueOf(message, key);
     }
 
     public static UUID idempotencyKey(UUID receipt, @Nullable Integer resends) {
