@@ -3,7 +3,7 @@
  * its order and the consumer's pause. All SQL for these tables is here. The package {@code worker} sends the messages,
  * and {@code operations.message} shows them to operators.
  *
- * <p>A message belongs to its consumer. It does not name its target, so it goes to whichever target the consumer's
+ * <p>A message belongs to its consumer. Only its lease names a target, so it goes to whichever target the consumer's
  * active contract names when a worker leases it.
  *
  * <pre>

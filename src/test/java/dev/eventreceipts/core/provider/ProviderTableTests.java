@@ -53,7 +53,7 @@ class ProviderTableTests {
             A definition also chooses each event's id, type, subject and time. For %d providers, these were compared with the named source, over several
             event types. Few sources show what changes in a retry.
 
-            A listener with `key = "subject"` rejects an event without a subject. [`LATEST`](../duplicates.md#process-events-in-order) skips an event if a newer
+            A listener with `key = "subject"` rejects an event without a subject. [`LATEST`](../order.md) skips an event if a newer
             one with the same subject has run, so do not use it where each event matters, as with the messages of a chat. For events without a time, it can
             only use the order of arrival.
 
