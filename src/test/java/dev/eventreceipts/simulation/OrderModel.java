@@ -29,6 +29,10 @@ final class OrderModel {
     private final List<Order> revisions = new ArrayList<>();
     private final Map<String, Fate> fates = new LinkedHashMap<>();
     private int activeAtLastCheck = 1;
+    /** Like that, but it stands still while a commit is delayed, whose round may have skipped under a former mode. */
+    private int activeAtLastCommit = 1;
+
+    boolean isCommitDelayed;
     private long clock;
 
     /** A message, or an open rejection with the state {@code rejected} and the key that it holds. */
@@ -193,6 +197,7 @@ final class OrderModel {
             }
         }
         activeAtLastCheck = stored.revision;
+        activeAtLastCommit = isCommitDelayed ? activeAtLastCommit : stored.revision;
     }
 
     private void checkSkipped(Fate fate, Row row) {
@@ -201,7 +206,7 @@ final class OrderModel {
             return;
         }
         require(
-                revisionsSince(activeAtLastCheck).anyMatch(order -> order.mode() == EventOrder.LATEST),
+                revisionsSince(activeAtLastCommit).anyMatch(order -> order.mode() == EventOrder.LATEST),
                 "has skipped %s, although its mode is not LATEST",
                 fate.scan);
         require(

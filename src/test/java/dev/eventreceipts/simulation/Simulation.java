@@ -324,6 +324,7 @@ final class Simulation implements AutoCloseable {
     /** Takes the second step while a commit that the first one causes is delayed. The first may cause none. */
     void overlap(Commit commit, Runnable first, Runnable second) {
         note("delay the next commit of a %s", commit);
+        models.forEach(model -> tell(model, _ -> model.isCommitDelayed = true));
         cluster.delayNext(commit);
         var delayed = CompletableFuture.runAsync(first);
         try {
@@ -333,6 +334,8 @@ final class Simulation implements AutoCloseable {
             cluster.endDelay();
         }
         delayed.join();
+        await().until(() -> !cluster.isDelaying());
+        models.forEach(model -> tell(model, _ -> model.isCommitDelayed = false));
         note("the delay has ended");
     }
 
