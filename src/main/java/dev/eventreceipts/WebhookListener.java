@@ -70,8 +70,8 @@ import java.lang.annotation.Target;
  * unless the method takes {@linkplain #batchSize lists}.
  *
  * <p>Spring's caches follow that transaction if you use the cache annotations, or call {@code CacheManager.getCache} in
- * it. Puts and evictions happen at once. Evictions are repeated when the transaction ends, and a rollback also
- * evicts what the method has put.
+ * it. Puts and evictions happen at once. Evictions are repeated when the transaction ends, and a rollback also evicts
+ * what the method has put.
  *
  * <p>A method that calls a slow system can opt out with {@code @Transactional(propagation = NOT_SUPPORTED)}. It then
  * runs without a transaction, and the event is marked as delivered afterwards, so <b>it is handled at least once</b>.
@@ -90,8 +90,9 @@ public @interface WebhookListener {
 
     /**
      * The consumer's id. Receipts and pending events are stored under this id, so do not change it when you rename the
-     * method. Startup fails if the method of an active consumer gets another id. It also fails if a new id gets the events
-     * of a listener whose class is gone, unless that one is paused or named in {@code event-receipts.removed-listeners}.
+     * method. Startup fails if the method of an active consumer gets another id. It also fails if a new id gets the
+     * events of a listener whose class is gone, unless that one is paused or named in
+     * {@code event-receipts.removed-listeners}.
      *
      * @return up to 200 letters, digits and the characters {@code @._-}; no contract file may have the same id
      */

@@ -1,11 +1,6 @@
 package dev.eventreceipts.bench;
 
 import dev.eventreceipts.fixtures.EventBuilder;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.Executors;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.List;
-import java.util.Random;
 import dev.eventreceipts.fixtures.LargeDatabase;
 import dev.eventreceipts.fixtures.PackagedReceiver;
 import dev.eventreceipts.fixtures.ReceiverClient;
@@ -16,7 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -78,7 +78,8 @@ final class OperatorBenchmark {
                     new OperatorBenchmark(client, jdbc, contracts, events, "strict-" + size).measureStrict();
                 }
                 if (PADDING.isEmpty()) {
-                    new OperatorBenchmark(receiver.client().withoutValidation(), jdbc, contracts, 20_000, "busy").measureDeliveries();
+                    new OperatorBenchmark(receiver.client().withoutValidation(), jdbc, contracts, 20_000, "busy")
+                            .measureDeliveries();
                 }
             }
         }
@@ -148,7 +149,13 @@ final class OperatorBenchmark {
                 var timer = Executors.newSingleThreadScheduledExecutor()) {
             Runnable deliver = () -> {
                 long start = System.nanoTime();
-                check(client.post("/events", EventBuilder.order().id(ReceiverClient.newId()).type(name).headers(), """
+                check(client.post(
+                        "/events",
+                        EventBuilder.order()
+                                .id(ReceiverClient.newId())
+                                .type(name)
+                                .headers(),
+                        """
                         {"order": "1"}"""));
                 millis.add((System.nanoTime() - start) / 1_000_000);
             };
@@ -179,7 +186,10 @@ final class OperatorBenchmark {
     }
 
     private static String padding(int bytes) {
-        String text = new Random(1).ints(bytes, 'a', 'z').mapToObj(Character::toString).collect(Collectors.joining());
+        String text = new Random(1)
+                .ints(bytes, 'a', 'z')
+                .mapToObj(Character::toString)
+                .collect(Collectors.joining());
         return bytes == 0 ? "" : ", \"text\": \"%s\"".formatted(text);
     }
 

@@ -133,7 +133,9 @@ record NewVersionAdvice(ConsumerContract contract, ValidEvent event, List<String
         return Stream.concat(moved, converted).distinct().toList();
     }
 
-    /** An adapter for each of those fields. It has placeholders, because only a person knows the pointer and the unit. */
+    /**
+     * An adapter for each of those fields. It has placeholders, because only a person knows the pointer and the unit.
+     */
     public String adapt() {
         List<String> fields = needsAdapters() ? fieldsToAdapt() : List.of(exampleField());
         return fields.stream()

@@ -295,7 +295,8 @@ public record AcceptedVersion(
     JsonNode read(ValidEvent event, boolean needsValues) {
         if (avro == null || event.data() == null || !AvroData.isAvro(event.datacontenttype())) {
             StrayVersion stray = event.strayVersion();
-            boolean namesOther = stray != null && stray.origin() == StrayVersion.Origin.TEXT && !covers(stray.version());
+            boolean namesOther =
+                    stray != null && stray.origin() == StrayVersion.Origin.TEXT && !covers(stray.version());
             return needsValues && !namesOther ? UnlabelledJson.read(event) : event.json();
         }
         if (avroId == null) {

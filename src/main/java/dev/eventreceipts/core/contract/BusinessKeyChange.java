@@ -39,8 +39,8 @@ public final class BusinessKeyChange {
     }
 
     /**
-     * Finds a field of an unchanged business key that is read from another pointer. Its new values would be compared with
-     * the stored ones, so an event could count as the copy of an unrelated one.
+     * Finds a field of an unchanged business key that is read from another pointer. Its new values would be compared
+     * with the stored ones, so an event could count as the copy of an unrelated one.
      */
     public static Optional<String> findMovedField(ConsumerContract before, ConsumerContract after) {
         boolean hasSameKey = before.skipsCopies() && Objects.equals(before.order(), after.order());

@@ -83,7 +83,9 @@ public record Condition(String operand, boolean isOptional, boolean isNegated, S
         return new Condition(operand, true, isNegated, pattern);
     }
 
-    /** Whether both conditions demand one exact value each, and no value can be both. Their operands are not compared. */
+    /**
+     * Whether both conditions demand one exact value each, and no value can be both. Their operands are not compared.
+     */
     boolean excludes(Condition other) {
         if (!demandsExactValue() || !other.demandsExactValue()) {
             return false;

@@ -64,7 +64,9 @@ record ContractDocument(
         return accepts != null ? accepts : AcceptedVersion.fromNames(ContractChecks.copyOf("/versions", versions));
     }
 
-    /** @throws InvalidContractException with a location in the later document, unless both can be parts of one contract */
+    /**
+     * @throws InvalidContractException with a location in the later document, unless both can be parts of one contract
+     */
     static void checkTogether(ConsumerContract earlier, ConsumerContract later) {
         ContractChecks.require(
                 later.id().equals(earlier.id()),

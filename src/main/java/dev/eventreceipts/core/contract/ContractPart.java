@@ -116,8 +116,8 @@ public record ContractPart(
 
     /**
      * Finds the field that a condition's pointer refers to. The pointer may be any pointer that the field has in any
-     * version, or lie below such a pointer. The longest pointer wins. If two fields have the same pointer, because a version
-     * has swapped them, a field's own pointers win over those of adapters.
+     * version, or lie below such a pointer. The longest pointer wins. If two fields have the same pointer, because a
+     * version has swapped them, a field's own pointers win over those of adapters.
      *
      * @return null if the consumer reads no field there, or if the condition tests an attribute
      */

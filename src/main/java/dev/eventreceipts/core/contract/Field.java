@@ -132,8 +132,9 @@ public record Field(
      * else the first at which it has null, or else the first pointer.
      */
     public static JsonPointer choosePointer(List<JsonPointer> pointers, JsonNode data) {
-        List<JsonPointer> present =
-                pointers.stream().filter(pointer -> !data.at(pointer).isMissingNode()).toList();
+        List<JsonPointer> present = pointers.stream()
+                .filter(pointer -> !data.at(pointer).isMissingNode())
+                .toList();
         return present.stream()
                 .filter(pointer -> !data.at(pointer).isNull())
                 .findFirst()

@@ -1,11 +1,11 @@
 package dev.eventreceipts.core.ledger;
 
-import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.Rows;
 import dev.eventreceipts.support.database.SqlWriter;
+import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.query.Search;
 import java.time.Instant;
 import java.util.Collection;

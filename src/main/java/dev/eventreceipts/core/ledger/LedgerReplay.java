@@ -96,8 +96,8 @@ public class LedgerReplay {
         List<NewMessage> messages = new ArrayList<>();
         for (Verdict.Accepted verdict : candidate.acceptances()) {
             if (verdict.deliverTo() != null) {
-                messages.add(
-                        new NewMessage(candidate.receiptId(verdict), verdict, candidate.event(), arrivedAt, batchIndex));
+                messages.add(new NewMessage(
+                        candidate.receiptId(verdict), verdict, candidate.event(), arrivedAt, batchIndex));
             }
         }
         return messages;

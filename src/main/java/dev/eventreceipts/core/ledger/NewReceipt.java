@@ -54,7 +54,8 @@ record NewReceipt(
 
     /** Adds an outbox message if the contract names a target. */
     NewReceipt withMessage(int batchIndex) {
-        NewMessage added = verdict.deliverTo() == null ? null : new NewMessage(id, verdict, event(), recordedAt, batchIndex);
+        NewMessage added =
+                verdict.deliverTo() == null ? null : new NewMessage(id, verdict, event(), recordedAt, batchIndex);
         return new NewReceipt(id, candidate, verdict, eventKey, producer, recordedAt, trace, added);
     }
 

@@ -46,9 +46,13 @@ public interface ReceiptRepository
      * all events for such a condition. The subqueries hide the range of ids, so that it reuses its plan.
      */
     default List<ReceiptRow> findBySourceAndId(String source, String id) {
-        return select(ReceiptRow.class, ReceiptRow.SELECT + """
+        return select(
+                ReceiptRow.class,
+                ReceiptRow.SELECT + """
                 where r.id between (select cast(?1 as java.util.UUID)) and (select cast(?2 as java.util.UUID))
-                order by r.id""" + ReceiptRow.LIMIT, Ids.lowest(source, id), Ids.highest(source, id));
+                order by r.id""" + ReceiptRow.LIMIT,
+                Ids.lowest(source, id),
+                Ids.highest(source, id));
     }
 
     /** The first receipts of one subject. PostgreSQL has an index for the first condition, and H2 for the second. */

@@ -1,8 +1,8 @@
 package dev.eventreceipts.core.ledger;
 
-import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
+import dev.eventreceipts.support.query.Paging;
 import dev.eventreceipts.support.query.Position;
 import java.time.Instant;
 import java.util.UUID;

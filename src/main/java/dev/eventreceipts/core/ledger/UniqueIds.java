@@ -1,30 +1,10 @@
 package dev.eventreceipts.core.ledger;
 
-import dev.eventreceipts.core.cloudevent.AvroData;
-import dev.eventreceipts.core.cloudevent.Delivery;
-import dev.eventreceipts.core.cloudevent.DeliveryState;
 import dev.eventreceipts.core.cloudevent.Fingerprint;
-import dev.eventreceipts.core.cloudevent.Ids;
-import dev.eventreceipts.core.cloudevent.ReadResult;
-import dev.eventreceipts.core.cloudevent.Reason;
-import dev.eventreceipts.core.cloudevent.TraceContext;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
-import dev.eventreceipts.core.cloudevent.Violation;
-import dev.eventreceipts.core.contract.ConsumerContract;
-import dev.eventreceipts.core.contract.Contracts;
-import dev.eventreceipts.core.contract.Verdict;
-import dev.eventreceipts.core.provider.ProviderDefinition;
-import dev.eventreceipts.core.rejection.NewRejection;
-import dev.eventreceipts.core.rejection.ArrivalTable.NewArrival;
-import dev.eventreceipts.core.rejection.RejectionDetails;
-import java.time.Instant;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a webhook be recorded as a new event although its id is already recorded with different content. The new id
@@ -36,8 +16,11 @@ public final class UniqueIds {
 
     public static Candidate.Valid withUniqueId(Candidate.Valid webhook) {
         ValidEvent event = webhook.event();
-        Fingerprint parts = new Fingerprint().text(String.valueOf(webhook.fingerprints().ofWebhook()));
-        Objects.requireNonNull(webhook.provider()).stableExtensions().forEach(name -> parts.text(event.attribute(name)));
+        Fingerprint parts =
+                new Fingerprint().text(String.valueOf(webhook.fingerprints().ofWebhook()));
+        Objects.requireNonNull(webhook.provider())
+                .stableExtensions()
+                .forEach(name -> parts.text(event.attribute(name)));
         return webhook.withId(event.id() + "~" + HexFormat.of().formatHex(parts.digest(), 0, 8));
     }
 

@@ -2,29 +2,8 @@ package dev.eventreceipts.core.ledger;
 
 import dev.eventreceipts.core.cloudevent.AvroData;
 import dev.eventreceipts.core.cloudevent.Delivery;
-import dev.eventreceipts.core.cloudevent.DeliveryState;
-import dev.eventreceipts.core.cloudevent.Fingerprint;
-import dev.eventreceipts.core.cloudevent.Ids;
-import dev.eventreceipts.core.cloudevent.ReadResult;
-import dev.eventreceipts.core.cloudevent.Reason;
-import dev.eventreceipts.core.cloudevent.TraceContext;
 import dev.eventreceipts.core.cloudevent.ValidEvent;
-import dev.eventreceipts.core.cloudevent.Violation;
-import dev.eventreceipts.core.contract.ConsumerContract;
-import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.Verdict;
-import dev.eventreceipts.core.provider.ProviderDefinition;
-import dev.eventreceipts.core.rejection.NewRejection;
-import dev.eventreceipts.core.rejection.ArrivalTable.NewArrival;
-import dev.eventreceipts.core.rejection.RejectionDetails;
-import java.time.Instant;
-import java.util.HexFormat;
-import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.UUID;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** What it costs to record a candidate, in bytes: its receipts with their projections, and its rejections. */
 public final class Weight {
@@ -41,7 +20,8 @@ public final class Weight {
     private Weight() {}
 
     public static long of(Candidate candidate) {
-        if (!(candidate instanceof Candidate.Valid valid) || candidate.verdicts().isEmpty()) {
+        if (!(candidate instanceof Candidate.Valid valid)
+                || candidate.verdicts().isEmpty()) {
             return estimate(candidate.delivery());
         }
         long weight = 0;
@@ -65,8 +45,7 @@ public final class Weight {
                                 .mapToLong(each -> each.detail().length())
                                 .sum();
             case Verdict.Accepted accepted -> {
-                long decoded =
-                        AvroData.isAvro(event.datacontenttype()) ? (long) OF_AVRO * delivery.body().length : 0;
+                long decoded = AvroData.isAvro(event.datacontenttype()) ? (long) OF_AVRO * delivery.body().length : 0;
                 yield OF_ROW + decoded + accepted.projection().length();
             }
         };

@@ -18,9 +18,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
 /**
- * The arrivals of rejected events in strict order. An <em>arrival</em> is a time, and a <em>batch index</em> (the column {@code place}) among the events
- * that arrived together, exactly as an outbox message has them. If the event's ordering key can be read, its open
- * rejection also <em>holds</em> that key: the key's later messages wait until the rejection is closed.
+ * The arrivals of rejected events in strict order. An <em>arrival</em> is a time, and a <em>batch index</em> (the
+ * column {@code place}) among the events that arrived together, exactly as an outbox message has them. If the event's
+ * ordering key can be read, its open rejection also <em>holds</em> that key: the key's later messages wait until the
+ * rejection is closed.
  */
 @Component
 public class ArrivalTable {
@@ -108,7 +109,9 @@ public class ArrivalTable {
         return rejection -> rejection.arrival() == null ? null : value.apply(rejection.arrival());
     }
 
-    /** Queues the statement that completes the arrivals of the rejections that this transaction has inserted, if any. */
+    /**
+     * Queues the statement that completes the arrivals of the rejections that this transaction has inserted, if any.
+     */
     static void dateNewArrivals(Pipeline pipeline, List<NewRejection> rejections) {
         List<UUID> kept = rejections.stream()
                 .filter(rejection -> rejection.arrival() != null)
@@ -120,15 +123,17 @@ public class ArrivalTable {
     }
 
     /**
-     * Locks those of the rejections that hold a key, and returns their arrivals. All writers lock a rejection before its
-     * key's messages.
+     * Locks those of the rejections that hold a key, and returns their arrivals. All writers lock a rejection before
+     * its key's messages.
      */
     public List<Arrival> lockHolding(List<UUID> rejections) {
         String condition = "where id = any(?) and (resolution = 'open' and holds is not null) is true";
         return rejections.isEmpty()
                 ? List.of()
                 : jdbc.query(
-                        SELECT + condition + " order by id for update", ArrivalTable::toArrival, SqlValues.ids(rejections));
+                        SELECT + condition + " order by id for update",
+                        ArrivalTable::toArrival,
+                        SqlValues.ids(rejections));
     }
 
     /** The arrivals of those of the rejections that are open and have one, the earliest first. */
@@ -192,7 +197,9 @@ public class ArrivalTable {
                 SqlValues.ids(arrivals.stream().map(Arrival::rejection).toList()));
     }
 
-    /** Removes the arrivals and the holds of rejections, because a message of their event has taken the first of them. */
+    /**
+     * Removes the arrivals and the holds of rejections, because a message of their event has taken the first of them.
+     */
     public void giveUp(List<Arrival> arrivals) {
         jdbc.update(
                 "update event_receipts_rejection set " + RELEASE + ", place = null where id = any(?)",

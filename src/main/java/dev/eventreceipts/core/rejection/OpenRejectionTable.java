@@ -87,7 +87,8 @@ public class OpenRejectionTable {
 
     /** Locks those of the rejections that are still open, and returns them in the given order. */
     public List<Rejection> lockOpen(List<Rejection> rejections) {
-        Set<UUID> open = Set.copyOf(lockOpenByIds(rejections.stream().map(Rejection::id).toList()));
+        Set<UUID> open =
+                Set.copyOf(lockOpenByIds(rejections.stream().map(Rejection::id).toList()));
         return rejections.stream().filter(each -> open.contains(each.id())).toList();
     }
 

@@ -169,7 +169,8 @@ final class SchemaCompiler {
 
         void link(SchemaResolver resolver) {
             if (!referrer.node().isString()) {
-                throw referrer.invalid("a reference must be text. In YAML, put it in quotes, because # starts a comment");
+                throw referrer.invalid(
+                        "a reference must be text. In YAML, put it in quotes, because # starts a comment");
             }
             Part part = resolver.resolve(referrer, reference);
             SchemaRecognizer.checkApiPart(part, referrer);

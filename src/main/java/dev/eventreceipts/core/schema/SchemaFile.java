@@ -102,7 +102,8 @@ public final class SchemaFile {
     }
 
     static InvalidContractException unusable(String location, String problem) {
-        return new InvalidContractException("", ("cannot be used: " + location + ": " + problem).replaceAll("\\R", " "));
+        return new InvalidContractException(
+                "", ("cannot be used: " + location + ": " + problem).replaceAll("\\R", " "));
     }
 
     /** Parses the file if that has not happened yet, and returns whether it is valid JSON or YAML. */
@@ -153,7 +154,8 @@ public final class SchemaFile {
                 index(node.get(i), location.child(Integer.toString(i)), false, isData);
             }
         } else if (node.isObject()) {
-            boolean isApiRoot = location.pointer().isEmpty() && !location.dialect().isEmpty();
+            boolean isApiRoot =
+                    location.pointer().isEmpty() && !location.dialect().isEmpty();
             Part part = hasNames || isData || isApiRoot ? location : register(node, location);
             memory.spendMemory(ENTRY_BYTES + part.pointer().length());
             objects.put(node, part);

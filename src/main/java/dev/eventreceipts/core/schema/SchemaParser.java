@@ -79,7 +79,8 @@ final class SchemaParser {
             // Jackson names its own classes and settings in parentheses.
             String problem = e.getOriginalMessage().replaceAll(" \\([^(]*(`|Feature).*", "");
             throw SchemaFile.unusable(
-                    at == null ? path : location(path, at.getLineNr(), at.getColumnNr()), problem + ". Correct the JSON");
+                    at == null ? path : location(path, at.getLineNr(), at.getColumnNr()),
+                    problem + ". Correct the JSON");
         } catch (NumberFormatException _) {
             throw SchemaFile.unusable(path, "a number is out of range. Correct the JSON");
         }

@@ -78,8 +78,8 @@ final class SchemaSyntax {
                 if (WITH_SCHEMAS.contains(keyword)) {
                     prepare(value, location.child(keyword));
                 } else if (SchemaFile.SCHEMAS_BY_NAME.contains(keyword)) {
-                    value.forEachEntry(
-                            (name, each) -> prepare(each, location.child(keyword).child(name)));
+                    value.forEachEntry((name, each) ->
+                            prepare(each, location.child(keyword).child(name)));
                 }
             });
         }

@@ -1,17 +1,16 @@
 package dev.eventreceipts.inbound.delivery;
 
-import dev.eventreceipts.core.ledger.Weight;
-import dev.eventreceipts.inbound.delivery.Verdicts.ContractCheck;
-import dev.eventreceipts.inbound.delivery.Verdicts.UncheckedEvent;
 import dev.eventreceipts.core.contract.Contracts;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
+import dev.eventreceipts.core.ledger.Weight;
+import dev.eventreceipts.inbound.delivery.Verdicts.ContractCheck;
+import dev.eventreceipts.inbound.delivery.Verdicts.UncheckedEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Cuts events with their verdicts into slices for the ledger, in the order of the events, so that neither the memory
  * nor a statement grows with events times consumers.
  *
- * <p>A slice ends after the event with which it reaches {@link Weight#OF_SLICE}. At twice that weight, it ends
- * within the event, and the next slice has the same event with the verdicts of the remaining consumers.
+ * <p>A slice ends after the event with which it reaches {@link Weight#OF_SLICE}. At twice that weight, it ends within
+ * the event, and the next slice has the same event with the verdicts of the remaining consumers.
  */
 final class CandidateSlicer {
 

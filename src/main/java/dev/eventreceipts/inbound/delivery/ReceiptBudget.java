@@ -1,7 +1,6 @@
 package dev.eventreceipts.inbound.delivery;
 
 import dev.eventreceipts.core.ledger.Weight;
-import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.support.host.HeapBudget;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;

@@ -1,18 +1,17 @@
 package dev.eventreceipts.inbound.delivery;
 
-
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
-import java.util.Queue;
-import java.util.List;
-import dev.eventreceipts.core.ledger.Candidate;
-import dev.eventreceipts.core.contract.Verdict;
-import dev.eventreceipts.core.contract.Contracts;
-import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.cloudevent.Delivery;
+import dev.eventreceipts.core.cloudevent.ValidEvent;
 import dev.eventreceipts.core.contract.ConsumerContract;
+import dev.eventreceipts.core.contract.Contracts;
+import dev.eventreceipts.core.contract.Verdict;
+import dev.eventreceipts.core.ledger.Candidate;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The consumers' verdicts on the events of some deliveries. Each is decided when it is taken, so that those of a large

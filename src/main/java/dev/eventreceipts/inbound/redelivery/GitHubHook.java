@@ -119,7 +119,8 @@ final class GitHubHook {
 
     private Response send(HttpMethod method, String url) {
         if (!url.startsWith(URI.create(settings.url()).resolve("/").toString())) {
-            throw new RequestFailedException("The link to the next page leads to another host. Check the host in redelivery.url.");
+            throw new RequestFailedException(
+                    "The link to the next page leads to another host. Check the host in redelivery.url.");
         }
         try {
             ClientHttpRequest request = requests.createRequest(URI.create(url), method);
@@ -139,8 +140,9 @@ final class GitHubHook {
                 return new Response(status, response.getBody().readNBytes(MAX_BODY_BYTES), links, pause);
             }
         } catch (IOException | IllegalArgumentException | CancellationException e) {
-            throw new RequestFailedException("The request to GitHub failed with %s. Check redelivery.url and the network."
-                    .formatted(e.getClass().getSimpleName()));
+            throw new RequestFailedException(
+                    "The request to GitHub failed with %s. Check redelivery.url and the network."
+                            .formatted(e.getClass().getSimpleName()));
         }
     }
 
@@ -171,7 +173,8 @@ final class GitHubHook {
                 case 403, 404 -> " Check redelivery.url, and that the token may read and write webhooks.";
                 default -> "";
             };
-            throw new RequestFailedException("GitHub answered %s to the request to %s.%s".formatted(status, request, advice));
+            throw new RequestFailedException(
+                    "GitHub answered %s to the request to %s.%s".formatted(status, request, advice));
         }
     }
 }

@@ -5,13 +5,13 @@ import dev.eventreceipts.core.detection.IncidentDetector;
 import dev.eventreceipts.core.detection.IncidentKind;
 import dev.eventreceipts.core.rejection.ArrivalTable;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.outbound.outbox.Cause;
 import dev.eventreceipts.outbound.outbox.KeyRenewer;
 import dev.eventreceipts.outbound.outbox.KeyRenewer.Renewal;
 import dev.eventreceipts.outbound.outbox.MessageQueries;
 import dev.eventreceipts.outbound.outbox.MessageQueries.FailedAttempt;
 import dev.eventreceipts.outbound.outbox.MessageQueries.Overdue;
-import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.outbound.outbox.OutcomeCounts;
 import dev.eventreceipts.outbound.outbox.PauseService;
 import dev.eventreceipts.outbound.worker.CircuitBreaker;
@@ -76,7 +76,11 @@ class MessageDetector implements IncidentDetector {
      * @param postponed the messages that the target has asked to get later; they are not among the failures
      */
     private record Symptoms(
-            String consumer, List<Cause> failures, List<FailedAttempt> lastFailures, List<Cause> postponed, Instant now) {
+            String consumer,
+            List<Cause> failures,
+            List<FailedAttempt> lastFailures,
+            List<Cause> postponed,
+            Instant now) {
 
         boolean isBusy() {
             return !postponed.isEmpty();

@@ -1,11 +1,11 @@
 package dev.eventreceipts.operations.message;
 
 import dev.eventreceipts.operations.message.DecisionService.Command;
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.outbound.outbox.Decision;
 import dev.eventreceipts.outbound.outbox.DecisionStore;
-import dev.eventreceipts.outbound.outbox.OrderQueries;
 import dev.eventreceipts.outbound.outbox.MessageRepository;
-import dev.eventreceipts.outbound.attempt.MessageState;
+import dev.eventreceipts.outbound.outbox.OrderQueries;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.OutcomeCounts;
 import dev.eventreceipts.outbound.worker.WorkerManager;

@@ -1,32 +1,16 @@
 package dev.eventreceipts.operations.order;
 
 import dev.eventreceipts.core.cloudevent.Ids;
-import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.ledger.LedgerQueries.Recording;
-import dev.eventreceipts.core.producer.ProducerRegistry;
-import dev.eventreceipts.core.provider.ProviderDefinition;
-import dev.eventreceipts.core.rejection.OpenRejectionTable;
-import dev.eventreceipts.core.rejection.OpenRejectionTable.LastRejection;
 import dev.eventreceipts.core.rejection.ArrivalTable;
 import dev.eventreceipts.core.rejection.ArrivalTable.Arrival;
-import dev.eventreceipts.core.rejection.Rejection;
-import dev.eventreceipts.core.rejection.RejectionRepository;
-import dev.eventreceipts.outbound.outbox.PauseService;
+import dev.eventreceipts.core.rejection.OpenRejectionTable;
 import dev.eventreceipts.support.database.Database;
-import dev.eventreceipts.support.database.DatabaseClock;
-import dev.eventreceipts.support.host.Deadline;
-import java.time.Duration;
-import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
 /** Cycles through the rejections that hold a key, and ends the holds that no longer apply. Not thread-safe. */
@@ -39,7 +23,11 @@ public class HoldScanner {
     private final Database database;
     private @Nullable Arrival lastHolding;
 
-    HoldScanner(ArrivalTable arrivals, ArrivalTable.Listener arrivalListener, LedgerQueries ledgerQueries, Database database) {
+    HoldScanner(
+            ArrivalTable arrivals,
+            ArrivalTable.Listener arrivalListener,
+            LedgerQueries ledgerQueries,
+            Database database) {
         this.arrivals = arrivals;
         this.arrivalListener = arrivalListener;
         this.ledgerQueries = ledgerQueries;

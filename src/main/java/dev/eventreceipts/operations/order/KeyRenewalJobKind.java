@@ -1,6 +1,5 @@
 package dev.eventreceipts.operations.order;
 
-import dev.eventreceipts.support.query.Portion;
 import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.core.rejection.ArrivalTable;
 import dev.eventreceipts.core.revision.ContractChanged;
@@ -16,6 +15,7 @@ import dev.eventreceipts.support.job.JobRequest;
 import dev.eventreceipts.support.job.JobService;
 import dev.eventreceipts.support.job.Step;
 import dev.eventreceipts.support.query.Paging;
+import dev.eventreceipts.support.query.Portion;
 import dev.eventreceipts.support.query.Position;
 import java.time.Instant;
 import java.util.Collections;

@@ -1,6 +1,5 @@
 package dev.eventreceipts.operations.replay;
 
-import dev.eventreceipts.support.query.Portion;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.revision.ContractRegistry;
 import dev.eventreceipts.operations.search.RejectionFilter;
@@ -8,7 +7,7 @@ import dev.eventreceipts.support.job.Job;
 import dev.eventreceipts.support.job.JobKind;
 import dev.eventreceipts.support.job.Step;
 import dev.eventreceipts.support.query.Page;
-import dev.eventreceipts.support.query.Paging;
+import dev.eventreceipts.support.query.Portion;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.stereotype.Service;

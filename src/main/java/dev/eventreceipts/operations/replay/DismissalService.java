@@ -1,6 +1,5 @@
 package dev.eventreceipts.operations.replay;
 
-import dev.eventreceipts.support.query.Portion;
 import dev.eventreceipts.core.rejection.OpenRejectionTable;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionCause;
@@ -16,7 +15,7 @@ import dev.eventreceipts.support.job.JobKind;
 import dev.eventreceipts.support.job.JobRequest;
 import dev.eventreceipts.support.job.JobService;
 import dev.eventreceipts.support.job.Step;
-import dev.eventreceipts.support.query.Paging;
+import dev.eventreceipts.support.query.Portion;
 import dev.eventreceipts.support.query.Position;
 import dev.eventreceipts.support.query.Search;
 import dev.eventreceipts.support.web.ProblemException;

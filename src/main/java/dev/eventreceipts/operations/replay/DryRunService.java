@@ -1,6 +1,5 @@
 package dev.eventreceipts.operations.replay;
 
-import dev.eventreceipts.core.ledger.Weight;
 import dev.eventreceipts.core.cloudevent.CloudEventReader;
 import dev.eventreceipts.core.cloudevent.Delivery;
 import dev.eventreceipts.core.cloudevent.EventSummary;
@@ -17,6 +16,7 @@ import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.ledger.LedgerQueries.Recording;
 import dev.eventreceipts.core.ledger.LedgerReplay;
 import dev.eventreceipts.core.ledger.RecordingResult;
+import dev.eventreceipts.core.ledger.Weight;
 import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.Rejection;
@@ -125,9 +125,7 @@ public class DryRunService {
             while (remaining.hasNext() && weight < Weight.OF_SLICE) {
                 StoredInput input = read.apply(remaining.next(), snapshot);
                 slice.add(input);
-                weight += input.validEvents().stream()
-                        .mapToLong(Weight::of)
-                        .sum();
+                weight += input.validEvents().stream().mapToLong(Weight::of).sum();
             }
             action.accept(slice);
         }

@@ -1,6 +1,5 @@
 package dev.eventreceipts.operations.replay;
 
-import dev.eventreceipts.operations.order.HoldScanner;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.cloudevent.Reason;
 import dev.eventreceipts.core.ledger.LedgerQueries;
@@ -9,10 +8,9 @@ import dev.eventreceipts.core.producer.ProducerRegistry;
 import dev.eventreceipts.core.provider.ProviderDefinition;
 import dev.eventreceipts.core.rejection.OpenRejectionTable;
 import dev.eventreceipts.core.rejection.OpenRejectionTable.LastRejection;
-import dev.eventreceipts.core.rejection.ArrivalTable;
-import dev.eventreceipts.core.rejection.ArrivalTable.Arrival;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
+import dev.eventreceipts.operations.order.HoldScanner;
 import dev.eventreceipts.outbound.outbox.PauseService;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
@@ -26,7 +24,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 

@@ -1,6 +1,5 @@
 package dev.eventreceipts.operations.retention;
 
-import dev.eventreceipts.support.query.Portion;
 import dev.eventreceipts.Erasure;
 import dev.eventreceipts.operations.retention.Eraser.Findings;
 import dev.eventreceipts.operations.retention.Eraser.Table;
@@ -15,6 +14,7 @@ import dev.eventreceipts.support.job.JobRequest;
 import dev.eventreceipts.support.job.JobService;
 import dev.eventreceipts.support.job.Step;
 import dev.eventreceipts.support.query.Paging;
+import dev.eventreceipts.support.query.Portion;
 import dev.eventreceipts.support.web.Links;
 import dev.eventreceipts.support.web.OperatorTextValidator;
 import dev.eventreceipts.support.web.ProblemException;

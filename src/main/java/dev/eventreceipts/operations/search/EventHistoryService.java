@@ -1,14 +1,13 @@
 package dev.eventreceipts.operations.search;
 
-import dev.eventreceipts.core.ledger.UniqueIds;
 import dev.eventreceipts.core.cloudevent.EventSummary;
 import dev.eventreceipts.core.cloudevent.Ids;
-import dev.eventreceipts.core.ledger.Candidate;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.ledger.ReceiptRepository;
 import dev.eventreceipts.core.ledger.RecordedEvent;
 import dev.eventreceipts.core.ledger.StoredReceipt;
+import dev.eventreceipts.core.ledger.UniqueIds;
 import dev.eventreceipts.core.rejection.Rejection;
 import dev.eventreceipts.core.rejection.RejectionRepository;
 import dev.eventreceipts.support.query.Page;

@@ -1,7 +1,5 @@
 package dev.eventreceipts.operations.search;
 
-import java.util.function.Function;
-import java.util.Set;
 import dev.eventreceipts.core.ledger.EventOutcome;
 import dev.eventreceipts.core.ledger.StoredReceipt;
 import dev.eventreceipts.core.producer.ProducerRegistry;
@@ -16,8 +14,10 @@ import dev.eventreceipts.support.query.Search;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.data.domain.Sort.Direction;
@@ -163,25 +163,33 @@ public class EventSearch {
                 .where(Conditions.between("firstSeenAt", filter.receivedFrom(), filter.receivedTo()))
                 .where(Conditions.between("closedAt", details.closedFrom(), details.closedTo()))
                 .where(wantsResolved ? Specification.unrestricted() : Specification.not(isResolved));
-        return read(search, details.activity(), "/rejections/", Rejection::id, paging).map(this::toRow);
+        return read(search, details.activity(), "/rejections/", Rejection::id, paging)
+                .map(this::toRow);
     }
 
     /**
      * @param activity null for all rows; otherwise the audit entry whose items are read
      * @param path how the audit log's paths of these rows begin
      */
-    private <T> Page<T> read(Search<T> search, @Nullable UUID activity, String path, Function<T, UUID> idOf, Paging paging) {
+    private <T> Page<T> read(
+            Search<T> search, @Nullable UUID activity, String path, Function<T, UUID> idOf, Paging paging) {
         if (activity == null) {
             return search.read(paging);
         }
         List<UUID> ids = auditItems.findIds(activity, path, MAX_ITEMS_BY_ID + 1);
         if (ids.size() <= MAX_ITEMS_BY_ID) {
-            return ids.isEmpty() ? new Page<>(List.of(), null) : search.among(ids).read(paging);
+            return ids.isEmpty()
+                    ? new Page<>(List.of(), null)
+                    : search.among(ids).read(paging);
         }
         Page<T> page = search.read(paging);
         Function<T, String> pathOf = row -> path + idOf.apply(row);
         Set<String> items = auditItems.findAmong(activity, page.map(pathOf).items());
-        return new Page<>(page.items().stream().filter(row -> items.contains(pathOf.apply(row))).toList(), page.next());
+        return new Page<>(
+                page.items().stream()
+                        .filter(row -> items.contains(pathOf.apply(row)))
+                        .toList(),
+                page.next());
     }
 
     /**

@@ -1,4 +1,7 @@
-/** What an attempt to reach a {@link Target} can result in, and which {@link MessageState} follows from its {@link AttemptResult}. These rules need no database. */
+/**
+ * What an attempt to reach a {@link Target} can result in, and which {@link MessageState} follows from its
+ * {@link AttemptResult}. These rules need no database.
+ */
 @NullMarked
 package dev.eventreceipts.outbound.attempt;
 

@@ -104,7 +104,8 @@ final class ConstraintChecker {
                                 .annotationType()
                                 .getSimpleName(),
                         violation.getMessage()))
-                .sorted(Comparator.comparing(Validation.BrokenConstraint::property).thenComparing(Validation.BrokenConstraint::message))
+                .sorted(Comparator.comparing(Validation.BrokenConstraint::property)
+                        .thenComparing(Validation.BrokenConstraint::message))
                 .toList();
     }
 

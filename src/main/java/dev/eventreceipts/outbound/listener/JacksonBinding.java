@@ -150,8 +150,8 @@ final class JacksonBinding implements Binding {
     /** Lists the values of an enum that conditions compare, so that instances without the code check them too. */
     private List<JsonNode> listValues(Property property, List<Condition> conditions) {
         List<Condition> comparisons = conditions.stream()
-                .filter(each ->
-                        isComparison(each) && resolver.pointersOf(property).contains(JsonPointer.compile(each.operand())))
+                .filter(each -> isComparison(each)
+                        && resolver.pointersOf(property).contains(JsonPointer.compile(each.operand())))
                 .toList();
         JavaType declared = property.type() == null ? null : TypeIndex.withoutOptional(property.type());
         return comparisons.isEmpty() || declared == null || !declared.isEnumType()
@@ -231,7 +231,11 @@ final class JacksonBinding implements Binding {
         }
         String detail = "%s reads %s, which must be the text in %s, or another constant of %s. %s."
                 .formatted(
-                        consumer, pointer, comparisons, value.type().getRawClass().getSimpleName(), EnumSpellings.ADVICE);
+                        consumer,
+                        pointer,
+                        comparisons,
+                        value.type().getRawClass().getSimpleName(),
+                        EnumSpellings.ADVICE);
         String name = isTopLevel ? top.get().name() : condition.operand().substring(1);
         return new Violation(Reason.INVALID_DATA_FIELD, name, detail).at(pointer.toString());
     }
@@ -335,7 +339,8 @@ final class JacksonBinding implements Binding {
 
         BoundValue enter(Property property) {
             Found found = location.find(property, json);
-            return new BoundValue(property.shape(), found.value(), location.component(property.name(), found.pointer()));
+            return new BoundValue(
+                    property.shape(), found.value(), location.component(property.name(), found.pointer()));
         }
     }
 

@@ -96,8 +96,8 @@ record PointerResolver(
         Stream<JsonPointer> aliases = owner == null
                 ? Stream.empty()
                 : types.propertiesOf(owner.type()).stream()
-                        .filter(property ->
-                                types.reads(owner.type(), property, pointer.last().getMatchingProperty()))
+                        .filter(property -> types.reads(
+                                owner.type(), property, pointer.last().getMatchingProperty()))
                         .flatMap(property -> property.pointers().stream());
         return Stream.concat(Stream.of(pointer.last()), aliases)
                 .map(parent::append)

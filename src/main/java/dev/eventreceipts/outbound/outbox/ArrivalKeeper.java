@@ -1,6 +1,5 @@
 package dev.eventreceipts.outbound.outbox;
 
-import java.util.HashSet;
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.contract.Verdict;
 import dev.eventreceipts.core.ledger.Candidate;
@@ -14,6 +13,7 @@ import dev.eventreceipts.support.database.SqlValues;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Lets a rejected event run with the {@linkplain ArrivalTable arrival} of its first delivery. Call these methods in a write
- * transaction.
+ * Lets a rejected event run with the {@linkplain ArrivalTable arrival} of its first delivery. Call these methods in a
+ * write transaction.
  */
 @Component
 public class ArrivalKeeper implements ArrivalTable.Listener {
 
     /**
-     * Whether the message {@code m} arrived after the rejection {@code p}. A rejection without a stored arrival has only
-     * an instance's time, so for it, the receipt's time must be later too.
+     * Whether the message {@code m} arrived after the rejection {@code p}. A rejection without a stored arrival has
+     * only an instance's time, so for it, the receipt's time must be later too.
      */
     private static final String IS_LATER = """
             (m.arrived_at, m.place) > (p.arrived_at, p.place) and (p.is_stored
@@ -99,7 +99,9 @@ public class ArrivalKeeper implements ArrivalTable.Listener {
         wake(handOver(offers));
     }
 
-    /** The open arrivals by {@link Ids#lowest(UUID)}. An event has several if a retry was rejected for another reason. */
+    /**
+     * The open arrivals by {@link Ids#lowest(UUID)}. An event has several if a retry was rejected for another reason.
+     */
     private Map<UUID, List<Arrival>> findArrivalsOfEvents(List<UUID> events) {
         return arrivals.findOfEvents(events).stream()
                 .collect(Collectors.groupingBy(arrival -> Ids.lowest(arrival.rejection())));
@@ -115,7 +117,10 @@ public class ArrivalKeeper implements ArrivalTable.Listener {
         }
     }
 
-    /** Moves waiting messages to the arrivals that their events offer, which asks for a check of their keys. Returns the arrivals that were given up in other keys. */
+    /**
+     * Moves waiting messages to the arrivals that their events offer, which asks for a check of their keys. Returns the
+     * arrivals that were given up in other keys.
+     */
     private List<Arrival> handOver(Map<Arrival, List<Arrival>> offers) {
         if (offers.isEmpty()) {
             return List.of();
@@ -144,7 +149,9 @@ public class ArrivalKeeper implements ArrivalTable.Listener {
         });
         orderUpdates.moveTo(moves);
         arrivals.giveUp(givenUp);
-        return givenUp.stream().filter(arrival -> !checked.contains(arrival.key())).toList();
+        return givenUp.stream()
+                .filter(arrival -> !checked.contains(arrival.key()))
+                .toList();
     }
 
     private void wake(List<Arrival> ended) {

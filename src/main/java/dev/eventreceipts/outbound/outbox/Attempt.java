@@ -1,10 +1,10 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.outbound.attempt.MessageState;
-import dev.eventreceipts.outbound.attempt.Target;
-import dev.eventreceipts.outbound.attempt.AttemptResult;
 import dev.eventreceipts.EventOrder;
 import dev.eventreceipts.core.contract.Ordering;
+import dev.eventreceipts.outbound.attempt.AttemptResult;
+import dev.eventreceipts.outbound.attempt.MessageState;
+import dev.eventreceipts.outbound.attempt.Target;
 import dev.eventreceipts.outbound.outbox.OutboxMessage.PastAttempt;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.core.ledger.EventOutcome;
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.support.web.ProblemException;
 import dev.eventreceipts.support.web.ProblemType;
 import java.util.Locale;

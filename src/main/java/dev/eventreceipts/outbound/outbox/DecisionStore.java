@@ -1,8 +1,8 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.core.ledger.LedgerQueries;
 import dev.eventreceipts.core.revision.ContractRegistry;
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.SqlValues;
 import java.time.Instant;

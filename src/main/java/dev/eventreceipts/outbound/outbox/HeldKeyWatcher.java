@@ -1,7 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.core.rejection.ArrivalTable;
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.query.Position;
@@ -26,9 +26,7 @@ class HeldKeyWatcher {
 
     private static final int PAGE_SIZE = 10_000;
 
-    /**
-     * Reads a page of the {@linkplain OrderUpdater#markAsHeld marks}. It returns the stale ones, and the last one.
-     */
+    /** Reads a page of the {@linkplain OrderUpdater#markAsHeld marks}. It returns the stale ones, and the last one. */
     private static final String FIND_STALE = """
             select receipt, check_at, n, holder is null as is_stale from (
                 select receipt, check_at, row_number() over (order by check_at desc) as n,

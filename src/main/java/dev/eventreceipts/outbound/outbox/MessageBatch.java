@@ -1,7 +1,7 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.outbound.attempt.AttemptResult;
 import dev.eventreceipts.core.trace.EventSpan;
+import dev.eventreceipts.outbound.attempt.AttemptResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,27 +1,14 @@
 package dev.eventreceipts.outbound.outbox;
 
 import dev.eventreceipts.core.rejection.ArrivalTable;
-import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.query.CappedCount;
-import dev.eventreceipts.support.query.Position;
-import dev.eventreceipts.support.web.Links;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Component;

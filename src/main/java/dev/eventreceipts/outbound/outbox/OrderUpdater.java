@@ -1,18 +1,15 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.outbound.attempt.MessageState;
-import dev.eventreceipts.outbound.attempt.AttemptResult;
 import static dev.eventreceipts.outbound.outbox.MessageUpdater.FINISH;
 import static dev.eventreceipts.outbound.outbox.MessageUpdater.RELEASE_KEY;
 import static dev.eventreceipts.outbound.outbox.MessageUpdater.updateIfSql;
+
 import dev.eventreceipts.core.cloudevent.Ids;
 import dev.eventreceipts.core.rejection.ArrivalTable;
 import dev.eventreceipts.core.rejection.ArrivalTable.Arrival;
 import dev.eventreceipts.core.rejection.RejectionStore;
-import dev.eventreceipts.outbound.attempt.AttemptResult.Outcome;
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.outbound.outbox.KeyRenewer.Move;
-import dev.eventreceipts.outbound.outbox.LeaseQuota.Queue;
-import dev.eventreceipts.outbound.outbox.OutboxStore.Lease;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.Dialect;
 import dev.eventreceipts.support.database.Pipeline;
@@ -20,23 +17,20 @@ import dev.eventreceipts.support.database.Pipeline.Result;
 import dev.eventreceipts.support.database.Rows;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.database.SqlWriter;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
-import org.springframework.jdbc.core.simple.JdbcClient.StatementSpec;
 import org.springframework.stereotype.Component;
 
-/** The updates by which the {@link Sequencer} and its helpers order messages. See {@link MessageUpdater} for the rules. */
+/**
+ * The updates by which the {@link Sequencer} and its helpers order messages. See {@link MessageUpdater} for the rules.
+ */
 @Component
 class OrderUpdater {
 
@@ -193,7 +187,8 @@ class OrderUpdater {
 
     /** Asks the {@link Sequencer} to check the keys of those of the messages that are waiting. */
     void checkNow(List<UUID> ids) {
-        updates.updateIf("state = 'waiting'", ids, "check_at = current_timestamp").update();
+        updates.updateIf("state = 'waiting'", ids, "check_at = current_timestamp")
+                .update();
     }
 
     /**
@@ -248,6 +243,8 @@ class OrderUpdater {
                 .param("before", SqlValues.timestamp(before))
                 .query(SqlValues.ID)
                 .list();
-        return updates.updateIf("state = 'confirmed'", ids, "ordering_key = receipt").update() > 0;
+        return updates.updateIf("state = 'confirmed'", ids, "ordering_key = receipt")
+                        .update()
+                > 0;
     }
 }

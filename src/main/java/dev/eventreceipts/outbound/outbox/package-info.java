@@ -17,15 +17,16 @@
  *   <li>{@link OutboxMessageTable} inserts a message in the transaction that records its receipt.
  *   <li>{@link Sequencer}: a message with an ordering key is inserted as {@code waiting}, and becomes pending when it
  *       is next.
- *   <li>{@link ArrivalKeeper}: in strict order, a key's messages also wait for an earlier rejection, and the message that
- *       resolves it takes its arrival.
+ *   <li>{@link ArrivalKeeper}: in strict order, a key's messages also wait for an earlier rejection, and the message
+ *       that resolves it takes its arrival.
  *   <li>{@link KeyRenewer} moves unfinished messages to the keys of a changed contract.
  *   <li>{@link Poller} finds the consumers that have due messages.
  *   <li>{@link OutboxStore} leases messages, and stores each {@link Attempt}, whose {@code AttemptResult} decides the
  *       next {@code MessageState}.
  *   <li>{@link DecisionStore} changes the messages that an operator has decided about.
  *   <li>{@link MessageRetention}: unfinished messages keep their events from expiring.
- *   <li>{@link MessageRepository}, {@link MessageQueries}, {@link OrderQueries} and {@link ConsumerResultQueries} only read.
+ *   <li>{@link MessageRepository}, {@link MessageQueries}, {@link OrderQueries} and {@link ConsumerResultQueries} only
+ *       read.
  * </ul>
  *
  * <p>Every update of a message is in {@link MessageUpdater} or {@link OrderUpdater}, which are private to this package.

@@ -1,9 +1,9 @@
 package dev.eventreceipts.outbound.worker;
 
-import dev.eventreceipts.outbound.outbox.Attempt;
 import dev.eventreceipts.outbound.attempt.AttemptResult;
 import dev.eventreceipts.outbound.attempt.Failures;
 import dev.eventreceipts.outbound.attempt.MessageState;
+import dev.eventreceipts.outbound.outbox.Attempt;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package dev.eventreceipts.outbound.worker;
 
-import dev.eventreceipts.outbound.outbox.Attempt;
 import dev.eventreceipts.outbound.attempt.AttemptResult;
 import dev.eventreceipts.outbound.attempt.Failures;
+import dev.eventreceipts.outbound.attempt.Target;
+import dev.eventreceipts.outbound.outbox.Attempt;
 import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
-import dev.eventreceipts.outbound.attempt.Target;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;

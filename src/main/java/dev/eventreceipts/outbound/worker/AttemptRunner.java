@@ -2,11 +2,11 @@ package dev.eventreceipts.outbound.worker;
 
 import dev.eventreceipts.core.cloudevent.TraceContext;
 import dev.eventreceipts.core.trace.EventSpan;
-import dev.eventreceipts.outbound.outbox.Attempt;
 import dev.eventreceipts.outbound.attempt.AttemptResult;
+import dev.eventreceipts.outbound.attempt.Target;
+import dev.eventreceipts.outbound.outbox.Attempt;
 import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
-import dev.eventreceipts.outbound.attempt.Target;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.time.Instant;

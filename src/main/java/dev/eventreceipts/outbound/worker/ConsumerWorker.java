@@ -1,8 +1,8 @@
 package dev.eventreceipts.outbound.worker;
 
+import dev.eventreceipts.outbound.attempt.Target;
 import dev.eventreceipts.outbound.outbox.OutboxStore;
 import dev.eventreceipts.outbound.outbox.Sequencer;
-import dev.eventreceipts.outbound.attempt.Target;
 import dev.eventreceipts.support.host.BackgroundThread;
 import dev.eventreceipts.support.host.Stopwatch;
 import dev.eventreceipts.support.host.VitalThreadMonitor;

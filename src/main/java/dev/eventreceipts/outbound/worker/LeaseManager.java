@@ -1,15 +1,15 @@
 package dev.eventreceipts.outbound.worker;
 
+import dev.eventreceipts.outbound.attempt.MessageState;
+import dev.eventreceipts.outbound.attempt.Target;
 import dev.eventreceipts.outbound.outbox.Attempt;
 import dev.eventreceipts.outbound.outbox.LeaseQuota;
-import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.outbox.OutboxStore;
 import dev.eventreceipts.outbound.outbox.OutboxStore.Lease;
 import dev.eventreceipts.outbound.outbox.OutboxStore.Leased;
 import dev.eventreceipts.outbound.outbox.OutboxStore.Round;
 import dev.eventreceipts.outbound.outbox.Sequencer;
-import dev.eventreceipts.outbound.attempt.Target;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,8 +1,8 @@
 package dev.eventreceipts.outbound.worker;
 
 import dev.eventreceipts.outbound.attempt.AttemptResult;
-import dev.eventreceipts.outbound.outbox.MessageBatch;
 import dev.eventreceipts.outbound.attempt.Target;
+import dev.eventreceipts.outbound.outbox.MessageBatch;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;

@@ -1,7 +1,7 @@
 package dev.eventreceipts.outbound.worker;
 
-import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import dev.eventreceipts.outbound.attempt.Target;
+import dev.eventreceipts.outbound.outbox.OutboxMessage;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

@@ -1,6 +1,5 @@
 package dev.eventreceipts.support.audit;
 
-import java.util.Set;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.RecordMapper;
 import dev.eventreceipts.support.database.Rows;
@@ -10,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -57,7 +56,8 @@ public class AuditItemTable {
 
     /** Like {@link #add}, but gives the items the time of their entry, by which {@link #findIds} finds them. */
     public void addToDecision(UUID entry, List<String> targets) {
-        findTime(entry).forEach(at -> writer.insertMissing(toRows(entry, targets).time("at", at.toInstant())));
+        findTime(entry)
+                .forEach(at -> writer.insertMissing(toRows(entry, targets).time("at", at.toInstant())));
     }
 
     private static Rows<String> toRows(UUID entry, List<String> targets) {
@@ -71,7 +71,11 @@ public class AuditItemTable {
     }
 
     private List<OffsetDateTime> findTime(UUID entry) {
-        return writer.jdbc().query("select at from event_receipts_audit_entry where id = ?", (row, _) -> row.getObject(1, OffsetDateTime.class), entry);
+        return writer.jdbc()
+                .query(
+                        "select at from event_receipts_audit_entry where id = ?",
+                        (row, _) -> row.getObject(1, OffsetDateTime.class),
+                        entry);
     }
 
     /**

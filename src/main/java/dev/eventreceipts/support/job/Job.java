@@ -1,9 +1,9 @@
 package dev.eventreceipts.support.job;
 
-import dev.eventreceipts.support.query.Portion;
 import com.fasterxml.jackson.annotation.JsonValue;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.query.Paging;
+import dev.eventreceipts.support.query.Portion;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
@@ -61,7 +61,9 @@ public class Job {
     /** The highest rate, in items per second. */
     public static final int MAX_RATE = 10_000;
 
-    /** The most items in a step. Its fixed cost of some thirty statements is then small, and its locks are still brief. */
+    /**
+     * The most items in a step. Its fixed cost of some thirty statements is then small, and its locks are still brief.
+     */
     static final int MAX_STEP = 1_000;
 
     /** The total size of payloads at which a step ends. */
@@ -74,7 +76,8 @@ public class Job {
 
     /**
      * After this many failed steps in a row, the next item is skipped. Each failure halves the number of items in a
-     * step, beginning with a page of the API, so seven failures reduce it to one item, which may then fail twice by itself.
+     * step, beginning with a page of the API, so seven failures reduce it to one item, which may then fail twice by
+     * itself.
      */
     private static final int FAILURES_BEFORE_SKIPPING = 9;
 

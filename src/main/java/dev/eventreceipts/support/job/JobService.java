@@ -4,7 +4,6 @@ import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.database.DatabaseClock;
 import dev.eventreceipts.support.database.SqlValues;
 import dev.eventreceipts.support.database.SqlWriter;
-import dev.eventreceipts.support.query.Paging;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param maxPayloadBytes the total size of payloads at which the portion ends
  * @param cursor where the previous portion has ended; null for the first one
  */
-public record Portion(int size, long maxPayloadBytes, @Nullable String cursor) {
+public record Portion(
+        int size, long maxPayloadBytes, @Nullable String cursor) {
 
     public Portion startingAt(Position start) {
         return new Portion(size, maxPayloadBytes, start.toString());

@@ -213,7 +213,8 @@ public final class Search<T> {
     }
 
     private Stream<List<Row>> pagesOfRows() {
-        Function<@Nullable String, Page<Row>> readAt = cursor -> findRows(new Paging(Paging.MAX_LIMIT, cursor).toPortion());
+        Function<@Nullable String, Page<Row>> readAt =
+                cursor -> findRows(new Paging(Paging.MAX_LIMIT, cursor).toPortion());
         return Stream.iterate(
                         Optional.of(readAt.apply(null)),
                         Optional::isPresent,
@@ -282,7 +283,9 @@ public final class Search<T> {
             bytes += row.bytes();
             payloadBytes += row.payloadBytes();
         }
-        return page.size() == portion.size() || bytes >= RowQuery.MAX_PAGE_BYTES || payloadBytes >= portion.maxPayloadBytes();
+        return page.size() == portion.size()
+                || bytes >= RowQuery.MAX_PAGE_BYTES
+                || payloadBytes >= portion.maxPayloadBytes();
     }
 
     /** Loads those rows of a page that were only measured. A row that has been deleted in between is left out. */

@@ -143,7 +143,9 @@ class StoredRequestTests {
 
         Map<String, String> expected = new HashMap<>(example.headers());
         expected.remove("X-Attempt-Number");
-        assertThat(request.headers()).doesNotContainKey("X-Attempt-Number").containsKeys(expected.keySet().toArray(String[]::new));
+        assertThat(request.headers())
+                .doesNotContainKey("X-Attempt-Number")
+                .containsKeys(expected.keySet().toArray(String[]::new));
         if (!SIGNED_IN_ANOTHER_WAY.contains(example.provider())) {
             assertThat(request.body()).asString(UTF_8).isEqualTo(example.body());
             assertThat(request.headers()).containsAllEntriesOf(expected);

@@ -1,7 +1,7 @@
 package dev.eventreceipts.operations.replay;
 
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.fixtures.OnH2;
 import dev.eventreceipts.fixtures.OnPostgres;
@@ -71,7 +71,10 @@ class DismissalIntegrationTests {
             assertThat(receiver.get("/audit?target=/rejections").body().findValuesAsString("outcome"))
                     .containsOnlyOnce("1100 dismissed")
                     .doesNotContain("1000 dismissed", "100 dismissed");
-            assertThat(receiver.get("/console/events?export=csv&activity=" + job.id()).text().lines().skip(1))
+            assertThat(receiver.get("/console/events?export=csv&activity=" + job.id())
+                            .text()
+                            .lines()
+                            .skip(1))
                     .hasSize(1_100)
                     .allMatch(row -> row.contains(source));
         }

@@ -1,6 +1,5 @@
 package dev.eventreceipts.outbound.attempt;
 
-import dev.eventreceipts.outbound.attempt.AttemptResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.outbound.attempt.AttemptResult.Availability;

@@ -1,7 +1,5 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.outbound.attempt.Target;
-import dev.eventreceipts.outbound.attempt.AttemptResult;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.core.revision.ContractDirectory;
@@ -10,6 +8,8 @@ import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.ReceiverClient;
 import dev.eventreceipts.fixtures.RowsRead;
 import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.outbound.attempt.AttemptResult;
+import dev.eventreceipts.outbound.attempt.Target;
 import dev.eventreceipts.outbound.outbox.LeaseQuota.Queue;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,6 +1,5 @@
 package dev.eventreceipts.outbound.outbox;
 
-import dev.eventreceipts.outbound.attempt.MessageState;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import dev.eventreceipts.core.revision.ContractDirectory;
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.RunningReceiver;
+import dev.eventreceipts.outbound.attempt.MessageState;
 import dev.eventreceipts.support.database.Database;
 import dev.eventreceipts.support.query.CappedCount;
 import java.io.IOException;
@@ -93,7 +93,10 @@ class UnknownBacklogIntegrationTests {
                                 .extracting(Poller.Range::consumer)
                                 .containsOnly("billing@1", "stock@1")),
                 query("findConsumers", 2_000, () -> messageQueries.findConsumers(MessageState.UNFINISHED)),
-                query("countWaiting", 100, () -> running.bean(OrderQueries.class).countWaiting(KEY)),
+                query(
+                        "countWaiting",
+                        100,
+                        () -> running.bean(OrderQueries.class).countWaiting(KEY)),
                 query(
                         "count of a large backlog",
                         ONE_COUNT,
@@ -120,7 +123,10 @@ class UnknownBacklogIntegrationTests {
         var database = running.bean(Database.class);
         OutboxStore.Lease lease = new StubTarget().leaseOf("billing@1", 16);
         return Stream.of(
-                update("requestCheck", 100, () -> running.bean(OrderUpdater.class).requestCheck(Stream.of(KEY))),
+                update(
+                        "requestCheck",
+                        100,
+                        () -> running.bean(OrderUpdater.class).requestCheck(Stream.of(KEY))),
                 update(
                         "lease",
                         100,

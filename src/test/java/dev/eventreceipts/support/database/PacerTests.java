@@ -1,6 +1,5 @@
 package dev.eventreceipts.support.database;
 
-import dev.eventreceipts.support.database.Pacer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Instant;

@@ -1,11 +1,10 @@
 package dev.eventreceipts.support.job;
 
-import dev.eventreceipts.support.query.Portion;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.eventreceipts.fixtures.PostgresServer;
 import dev.eventreceipts.fixtures.RunningReceiver;
-import dev.eventreceipts.support.query.Paging;
+import dev.eventreceipts.support.query.Portion;
 import dev.eventreceipts.support.query.Position;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -1,9 +1,8 @@
 package dev.eventreceipts.support.job;
 
-import dev.eventreceipts.support.query.Portion;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.eventreceipts.support.query.Paging;
+import dev.eventreceipts.support.query.Portion;
 import dev.eventreceipts.support.query.Position;
 import java.time.Instant;
 import java.util.ArrayList;
