@@ -51,14 +51,15 @@ public final class RequestOrigin {
 
     /**
      * Like {@link #networkOf(ServletRequest)}, but for the client of a proxy on a private network. Only the last
-     * address in {@code X-Forwarded-For} comes from that proxy.
+     * address in {@code X-Forwarded-For} comes from that proxy. If Tomcat knows the proxies, it has already decided.
      */
     static String clientOf(HttpServletRequest request) {
         if (request instanceof ServletRequestWrapper wrapper) {
             return clientOf((HttpServletRequest) wrapper.getRequest());
         }
         String forwarded = String.join(",", Collections.list(request.getHeaders("X-Forwarded-For")));
-        return forwarded.isBlank() || !PRIVATE.matcher(request.getRemoteAddr()).matches()
+        boolean isDecided = request.getAttribute("org.apache.catalina.AccessLog.RemoteAddr") != null; // by RemoteIpValve
+        return isDecided || forwarded.isBlank() || !PRIVATE.matcher(request.getRemoteAddr()).matches()
                 ? networkOf(request)
                 : networkOf(forwarded.substring(forwarded.lastIndexOf(',') + 1).strip());
     }
