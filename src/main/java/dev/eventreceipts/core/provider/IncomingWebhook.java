@@ -34,7 +34,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class IncomingWebhook {
 
     /**
-     * The maximum length of a <code>{../pointer}</code> or <code>{?name}</code> in an attribute; a longer value counts
+     * The maximum length of a <code>{../pointer}</code> value; a longer value counts
      * as missing. It is limited because each event of a list gets a copy.
      */
     private static final int MAX_OUTER_LENGTH = 256;
@@ -181,8 +181,10 @@ public final class IncomingWebhook {
         if (reference.kind() == Reference.Kind.SIGNED_QUERY) {
             return QueryStrings.withoutCredentials(QueryStrings.of(signedUrl()), List.of());
         }
-        String value =
-                reference.kind() == Reference.Kind.PARAMETER ? parameter(reference.key()) : member(reference.pointer());
+        if (reference.kind() == Reference.Kind.PARAMETER) {
+            return parameter(reference.key()); // The web server limits its length.
+        }
+        String value = member(reference.pointer());
         return value.length() > MAX_OUTER_LENGTH ? "" : value;
     }
 

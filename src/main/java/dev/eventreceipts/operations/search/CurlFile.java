@@ -41,7 +41,7 @@ public final class CurlFile {
     private static final String FOR_HANDLER = """
             # Posts a webhook to your handler, without a signature, so switch the handler's verification off for this trial:
             #   curl -K %1$s http://localhost:3000/hook
-            # Add any header that is missing, because only a forwarded webhook is stored with all of them.
+            # Add any header that is missing, because only a forwarded webhook is stored with all of them, and as a form.
             # For a listener, add ?part=body to this file's address, and pass the response to WebhookTester.send.
             """;
 

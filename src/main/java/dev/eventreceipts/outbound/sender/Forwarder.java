@@ -20,7 +20,7 @@ final class Forwarder {
 
     private static final String NO_REQUEST =
             "No request is stored for this event: it arrived before forward-to was set,"
-                    + " or in a batch that was split. A retry cannot help. Process the event by hand, and dismiss the message.";
+                    + " in a batch that was split, or as a form that contains the secret. A retry cannot help. Process the event by hand, and dismiss the message.";
 
     private final Provider provider;
     private final ProviderSecretResolver providerSecrets;

@@ -54,6 +54,8 @@ final class TargetHeaders {
     private static final Pattern PLAIN_SEGMENT =
             Pattern.compile("(?!.*(secret|token))[a-z]{1,13}([._-][a-z]{1,13})?|v\\d{1,2}|\\{tenant}|");
 
+    private static final Pattern PLAIN_ORIGIN = Pattern.compile("(\\w+:)?//([\\w.{}-]+|\\[[\\w:.%]+])(:\\d+)?|");
+
     /** Matches any text, because a {@code Location} may be relative or invalid. */
     private static final Pattern URL =
             Pattern.compile("(?s)(?<origin>(?:[^/?#]*//[^/?#]*)?)(?<path>[^?#]*)(?<query>.*)");
@@ -119,7 +121,8 @@ final class TargetHeaders {
         String path = Stream.of(parts.group("path").split("/", -1))
                 .map(segment -> PLAIN_SEGMENT.matcher(segment).matches() ? segment : HIDDEN)
                 .collect(Collectors.joining("/"));
-        return parts.group("origin").replaceFirst("//.*@", "//")
+        String origin = parts.group("origin").replaceFirst("//.*@", "//");
+        return (PLAIN_ORIGIN.matcher(origin).matches() ? origin : HIDDEN)
                 + path
                 + (parts.group("query").isEmpty() ? "" : "?" + HIDDEN);
     }

@@ -282,8 +282,13 @@ class ForwardIntegrationTests {
     }
 
     @Test
+    void longValueOfTheQueryDoesNotCountAsMissing() {
+        assertThat(push(id + "a".repeat(300)).state()).isEqualTo("effect-recorded");
+    }
+
+    @Test
     void resendReplacesTheProvidersIdempotencyKeyAndTheApiShowsWhatWasSent() {
-        var headers = Map.of("X-Gitlab-Event", "Push Hook", "X-Gitlab-Token", SECRET, "Idempotency-Key", id);
+        var headers = Map.of("X-Gitlab-Event", "Push Hook", "X-Gitlab-Token", SECRET, "Idempotency-Key", id, "webhook-id", id);
         running.client().post("/webhooks/gitlab", headers, """
                 {"ref": "%s"}""".formatted(id));
         awaitMessage("delivered");
@@ -294,6 +299,7 @@ class ForwardIntegrationTests {
 
         assertThat(first.at("/items/0/idempotencyKey")).isEqualTo(id);
         assertThat(forwarded(2))
+                .allMatch(request -> request.headers.get("webhook-id").equals(request.headers.get("Idempotency-Key")))
                 .map(request -> request.headers.getFirst("Idempotency-Key"))
                 .containsExactly(id, resent.at("/idempotencyKey"))
                 .doesNotHaveDuplicates();
@@ -335,7 +341,7 @@ class ForwardIntegrationTests {
     @Test
     void fileForCurlSendsTheRequestWithoutItsSignature(@TempDir Path directory) throws Exception {
         String form = "command=%2Forder&text=K%c3%a4se+" + id;
-        send(running, "slack?team=a%20b", "slack", SECRET, Map.of("X-Slack-Team", "T1"), form);
+        send(running, "slack?team=a%20b", "slack", SECRET, Map.of("X-Slack-Team", "T1", "X-Old-Signature", "sha1=00"), form);
         forwarded(1);
         String receipt = ada.get("/receipts?consumer=forward-slack&limit=1").at("/items/0/href");
         Path file = Files.writeString(
@@ -348,7 +354,7 @@ class ForwardIntegrationTests {
         Request request = forwarded(2).getLast();
         assertThat(request.path).isEqualTo("/laptop?team=a%20b");
         assertThat(request.body).isEqualTo(form);
-        assertThat(request.headers).containsKey("X-slack-team").doesNotContainKey("X-slack-signature");
+        assertThat(request.headers).containsKey("X-slack-team").doesNotContainKeys("X-slack-signature", "X-old-signature");
     }
 
     @Test
