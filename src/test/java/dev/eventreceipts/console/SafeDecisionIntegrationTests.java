@@ -1,6 +1,7 @@
 package dev.eventreceipts.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 import static org.awaitility.Awaitility.await;
 
 import dev.eventreceipts.core.revision.ContractDirectory;
@@ -100,6 +101,28 @@ class SafeDecisionIntegrationTests {
                 .contains("dismissed only 28 events, because a replay would now accept 2 events");
         assertThat(client.get("/rejections?consumer=repaired&resolution=open").items())
                 .hasSize(2);
+    }
+
+    @Test
+    void dismissalIsRefusedWhileARepairMayBeWaitingForAValidFile() throws IOException {
+        declare("stuck", "stuck", "reads: [{ field: total, type: integer }],");
+        reload();
+        send("stuck", 2, _ -> "\"sum\": 1");
+        HtmlPage page = open("/incident?reason=missing-data-total&schemaVersion=1&consumer=stuck&type=stuck");
+        page.<HtmlInput>getElementByName("why").setValue("test");
+
+        contracts.write("stuck", "{ id: stuck, typo: 1 }");
+        try {
+            assertThatException()
+                    .isThrownBy(() -> page.<HtmlButton>querySelector("form[action*=dismiss] button")
+                            .click())
+                    .withMessageContaining("409");
+            assertThat(client.get("/rejections?consumer=stuck&resolution=open").items())
+                    .hasSize(2);
+        } finally {
+            declare("stuck", "stuck", "");
+            reload();
+        }
     }
 
     @Test

@@ -34,8 +34,8 @@ import tools.jackson.databind.node.ObjectNode;
 public final class IncomingWebhook {
 
     /**
-     * The maximum length of a <code>{../pointer}</code> value; a longer value counts
-     * as missing. It is limited because each event of a list gets a copy.
+     * The maximum length of a <code>{../pointer}</code> value; a longer value counts as missing. It is limited because
+     * each event of a list gets a copy.
      */
     private static final int MAX_OUTER_LENGTH = 256;
 

@@ -8,6 +8,8 @@ import dev.eventreceipts.support.job.JobKind;
 import dev.eventreceipts.support.job.Step;
 import dev.eventreceipts.support.query.Page;
 import dev.eventreceipts.support.query.Portion;
+import dev.eventreceipts.support.web.ProblemException;
+import dev.eventreceipts.support.web.ProblemType;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.stereotype.Service;
@@ -32,6 +34,12 @@ public class CheckedDismissalService implements JobKind<RejectionFilter> {
     /** Reads the contract files first, because the operator may have just saved a repair. */
     public Job dismissAll(RejectionFilter filter, String operator, String reason) {
         contracts.reload();
+        contracts.problem().ifPresent(problem -> {
+            throw new ProblemException(
+                    ProblemType.BREAKING_CONTRACT,
+                    "Nothing was dismissed, because a change of the contract files has not taken effect, and it may accept these events: "
+                            + problem);
+        });
         return dismissals.start(this, filter, operator, reason);
     }
 

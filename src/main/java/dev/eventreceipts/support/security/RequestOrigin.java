@@ -58,8 +58,11 @@ public final class RequestOrigin {
             return clientOf((HttpServletRequest) wrapper.getRequest());
         }
         String forwarded = String.join(",", Collections.list(request.getHeaders("X-Forwarded-For")));
-        boolean isDecided = request.getAttribute("org.apache.catalina.AccessLog.RemoteAddr") != null; // by RemoteIpValve
-        return isDecided || forwarded.isBlank() || !PRIVATE.matcher(request.getRemoteAddr()).matches()
+        boolean isDecided =
+                request.getAttribute("org.apache.catalina.AccessLog.RemoteAddr") != null; // by RemoteIpValve
+        return isDecided
+                        || forwarded.isBlank()
+                        || !PRIVATE.matcher(request.getRemoteAddr()).matches()
                 ? networkOf(request)
                 : networkOf(forwarded.substring(forwarded.lastIndexOf(',') + 1).strip());
     }

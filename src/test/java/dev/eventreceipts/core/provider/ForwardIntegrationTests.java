@@ -288,7 +288,8 @@ class ForwardIntegrationTests {
 
     @Test
     void resendReplacesTheProvidersIdempotencyKeyAndTheApiShowsWhatWasSent() {
-        var headers = Map.of("X-Gitlab-Event", "Push Hook", "X-Gitlab-Token", SECRET, "Idempotency-Key", id, "webhook-id", id);
+        var headers = Map.of(
+                "X-Gitlab-Event", "Push Hook", "X-Gitlab-Token", SECRET, "Idempotency-Key", id, "webhook-id", id);
         running.client().post("/webhooks/gitlab", headers, """
                 {"ref": "%s"}""".formatted(id));
         awaitMessage("delivered");
@@ -341,7 +342,13 @@ class ForwardIntegrationTests {
     @Test
     void fileForCurlSendsTheRequestWithoutItsSignature(@TempDir Path directory) throws Exception {
         String form = "command=%2Forder&text=K%c3%a4se+" + id;
-        send(running, "slack?team=a%20b", "slack", SECRET, Map.of("X-Slack-Team", "T1", "X-Old-Signature", "sha1=00"), form);
+        send(
+                running,
+                "slack?team=a%20b",
+                "slack",
+                SECRET,
+                Map.of("X-Slack-Team", "T1", "X-Old-Signature", "sha1=00"),
+                form);
         forwarded(1);
         String receipt = ada.get("/receipts?consumer=forward-slack&limit=1").at("/items/0/href");
         Path file = Files.writeString(
@@ -354,7 +361,9 @@ class ForwardIntegrationTests {
         Request request = forwarded(2).getLast();
         assertThat(request.path).isEqualTo("/laptop?team=a%20b");
         assertThat(request.body).isEqualTo(form);
-        assertThat(request.headers).containsKey("X-slack-team").doesNotContainKeys("X-slack-signature", "X-old-signature");
+        assertThat(request.headers)
+                .containsKey("X-slack-team")
+                .doesNotContainKeys("X-slack-signature", "X-old-signature");
     }
 
     @Test

@@ -46,6 +46,15 @@ class ProviderDefinitionTests {
         return webhook.verifier().verify(request, secrets, Instant.now()) == null;
     }
 
+    @ParameterizedTest
+    @CsvSource({"{?access_token}", "{?key}"})
+    void attributeMustNotReadACredentialFromTheQuery(String subject) {
+        assertThatException()
+                .isThrownBy(() ->
+                        define(Map.of("signature.from", "{?key}", "signature.value", "{secret}", "subject", subject)))
+                .withStackTraceContaining("must not read the token");
+    }
+
     @Test
     void publicKeyIsNoSecretForTheOtherSignature() throws GeneralSecurityException {
         ProviderDefinition webhook = define(Map.of(

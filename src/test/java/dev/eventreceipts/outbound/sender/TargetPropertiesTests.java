@@ -83,6 +83,9 @@ class TargetPropertiesTests {
     @ParameterizedTest
     @CsvSource({
         "http://crm:8080, http://crm:8080",
+        "/login?next=a, /login?***",
+        "http://ada:pass?word@crm/, ***?***",
+        "http://crm;jsessionid=7, ***",
         "https://crm.example/api/v1/stripe-events/, https://crm.example/api/v1/stripe-events/",
         "https://acme.example/mysupersecret/correct-horse-battery, https://acme.example/***/***",
         "https://hooks.slack.com/services/T01/B02/kXoPqa, https://hooks.slack.com/services/***/***/***",
