@@ -172,7 +172,7 @@ public @interface WebhookListener {
      * <p>A condition cannot search a list. Comparing a list that has items rejects the event even with a {@code ?}, and
      * a pointer cannot have the step {@code *}. Test the items in the method instead.
      *
-     * <p>If the pointer is one of the places of a top-level component of the method's record, the condition sees that
+     * <p>If the pointer is one of those of a top-level component of the method's record, the condition sees that
      * component's JSON value, wherever it was found. An optional component does not replace the {@code ?}.
      *
      * <p>Startup fails for a condition that cannot work, such as {@code /amount>=100} or {@code /status='paid'}. It

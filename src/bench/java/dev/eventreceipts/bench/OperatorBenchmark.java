@@ -137,6 +137,8 @@ final class OperatorBenchmark {
                         .formatted(name, Instant.now());
         measure("STRICT: dismissal", () -> check(form.send(client, "/console/incident/dismiss", fields)));
         expect("event_receipts_rejection", "resolution = 'dismissed'", name);
+
+        measure("STRICT: renewal of keys", () -> declare(name, "1, 2", order.replace("strict", "strict, scope: all")));
     }
 
     /** Times 50 deliveries a second beside a replay at the highest rate. */

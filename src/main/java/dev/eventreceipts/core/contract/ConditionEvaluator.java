@@ -106,7 +106,7 @@ record ConditionEvaluator(
     }
 
     /**
-     * The pointer of a list with items that a pointer enters by a name, as {@code /labels/name} does; null if there is
+     * Finds a list with items that a pointer enters by a name, as {@code /labels/name} does; null if there is
      * none. The value would otherwise count as omitted, although the items may have it.
      */
     private @Nullable JsonPointer listWithoutIndex(JsonPointer pointer) {

@@ -115,8 +115,8 @@ public record ContractPart(
     record FieldReference(Field field, JsonPointer member) {}
 
     /**
-     * Finds the field that a condition's pointer refers to. The pointer may be any pointer that the field has in any
-     * version, or lie below such a pointer. The longest pointer wins. If two fields have the same pointer, because a
+     * Finds the field that a condition refers to. Its operand may be any pointer that the field has in any
+     * version, or lie below one. The longest pointer wins. If two fields have the same pointer, because a
      * version has swapped them, a field's own pointers win over those of adapters.
      *
      * @return null if the consumer reads no field there, or if the condition tests an attribute

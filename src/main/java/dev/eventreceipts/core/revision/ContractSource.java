@@ -3,7 +3,7 @@ package dev.eventreceipts.core.revision;
 import dev.eventreceipts.core.schema.InvalidContractException;
 import java.util.List;
 
-/** A location where contracts are declared. {@code LocalContractRegistry} combines all beans of this type. */
+/** A source in which contracts are declared. {@code LocalContractRegistry} combines all beans of this type. */
 public interface ContractSource {
 
     /**

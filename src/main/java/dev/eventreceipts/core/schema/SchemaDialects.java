@@ -88,7 +88,7 @@ final class SchemaDialects {
         Dialect standard = standard(draft);
         return Dialect.builder(draft.name(), standard)
                 .idKeyword(
-                        "(none)") // SchemaFile reads the identifiers, so that each location stays a location in a file.
+                        "(none)") // SchemaFile reads the identifiers, so that each location stays within a file.
                 .unknownKeywordFactory((name, _) -> new AnnotationKeyword(name))
                 .keywords(NOT_VALIDATING.stream().map(AnnotationKeyword::new).toList())
                 .keywords(List.of(EqualityKeyword.CONST, EqualityKeyword.ENUM, EqualityKeyword.UNIQUE_ITEMS))

@@ -161,7 +161,7 @@ final class LeasePlanner {
         messagesPerSlot = 1;
     }
 
-    /** Frees the message's place, and returns whether its result has opened the circuit breaker. */
+    /** Frees the message's slot, and returns whether its result has opened the circuit breaker. */
     synchronized boolean attemptEnded(UUID message, Availability availability) {
         sending.remove(message);
         return breaker.attemptEnded(message, availability);

@@ -492,7 +492,7 @@ class ListenerRegistryTests {
             UnknownScope    | keyScope must be "source" or "all"
             LatestInAllSources | keyScope cannot be all in the mode latest
             UnknownKey      | must be subject, the name of an extension, or one of the fields that the consumer reads
-            UnknownCount    | orderBy must be one of the fields that the consumer reads: [id, amountPaid, number]
+            UnknownCount    | orderBy must be the extension sequence, or one of the fields that the consumer reads: [id, amountPaid, number]
             StrictCount     | orderBy cannot be combined with strict
             OncePattern     | must not have a pattern in the mode once
             BatchWithoutList       | Make each parameter a List
