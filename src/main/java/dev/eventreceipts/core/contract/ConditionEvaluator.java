@@ -106,8 +106,8 @@ record ConditionEvaluator(
     }
 
     /**
-     * Finds a list with items that a pointer enters by a name, as {@code /labels/name} does; null if there is
-     * none. The value would otherwise count as omitted, although the items may have it.
+     * Finds a list with items that a pointer enters by a name, as {@code /labels/name} does; null if there is none. The
+     * value would otherwise count as omitted, although the items may have it.
      */
     private @Nullable JsonPointer listWithoutIndex(JsonPointer pointer) {
         for (JsonPointer each = pointer; !each.matches(); each = each.head()) {

@@ -115,9 +115,9 @@ public record ContractPart(
     record FieldReference(Field field, JsonPointer member) {}
 
     /**
-     * Finds the field that a condition refers to. Its operand may be any pointer that the field has in any
-     * version, or lie below one. The longest pointer wins. If two fields have the same pointer, because a
-     * version has swapped them, a field's own pointers win over those of adapters.
+     * Finds the field that a condition refers to. Its operand may be any pointer that the field has in any version, or
+     * lie below one. The longest pointer wins. If two fields have the same pointer, because a version has swapped them,
+     * a field's own pointers win over those of adapters.
      *
      * @return null if the consumer reads no field there, or if the condition tests an attribute
      */

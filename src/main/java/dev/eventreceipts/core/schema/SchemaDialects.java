@@ -87,8 +87,7 @@ final class SchemaDialects {
     static Dialect create(SchemaDraft draft, List<? extends Keyword> references) {
         Dialect standard = standard(draft);
         return Dialect.builder(draft.name(), standard)
-                .idKeyword(
-                        "(none)") // SchemaFile reads the identifiers, so that each location stays within a file.
+                .idKeyword("(none)") // SchemaFile reads the identifiers, so that each location stays within a file.
                 .unknownKeywordFactory((name, _) -> new AnnotationKeyword(name))
                 .keywords(NOT_VALIDATING.stream().map(AnnotationKeyword::new).toList())
                 .keywords(List.of(EqualityKeyword.CONST, EqualityKeyword.ENUM, EqualityKeyword.UNIQUE_ITEMS))
