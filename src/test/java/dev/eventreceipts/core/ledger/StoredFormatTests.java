@@ -205,9 +205,9 @@ class StoredFormatTests {
     /** A migration that has landed never changes, not even in a comment. Append the checksum of a new one. */
     @Test
     void checksumsOfMigrationsAreUnchanged() {
-        pin(checksums("migration"), "[842450043, -2015187214, -291883037, 1616235518]");
-        pin(checksums("postgresql"), "[-925131425, -539363254, 1716926714]");
-        pin(checksums("h2"), "[-2082670334, 2038813183, 467815190]");
+        pin(checksums("migration"), "[842450043, -2015187214, -291883037, 1616235518, -295900176]");
+        pin(checksums("postgresql"), "[-925131425, -539363254, 1716926714, 544014579]");
+        pin(checksums("h2"), "[-2082670334, 2038813183, 467815190, 2104782590]");
     }
 
     private void pin(@Nullable Object actual, String expected) {

@@ -88,7 +88,7 @@ class ProviderTableTests {
     @Test
     void readmeDoesNotOverstateTheNumbers() throws IOException {
         assertThat(Files.readString(Project.file("README.md")))
-                .contains("[more than 100 providers]", "The signatures of more than 80");
+                .contains("[more than 100 providers]", "Over 80 signatures");
         assertThat(ProviderDefinition.knownProviders()).hasSizeGreaterThan(100);
         assertThat(findProviders(true)).hasSizeGreaterThan(80);
     }

@@ -158,7 +158,8 @@ class DecisionIntegrationTests {
                     .contains("delivered with result version 7", "Keep their results: " + ids.get(2) + ".");
             assertThat(resend("/messages/resend?consumer=mail@1&resultVersion=7")
                             .text())
-                    .isEqualTo("{\"changed\":2,\"withoutData\":1}");
+                    .isEqualTo("""
+                            {"changed":2,"withoutData":1,"rejected":0}""");
             messages.forEach(message -> awaitOutcome(message, "delivered"));
 
             assertThat(ids).map(id -> targets.callsOf(id).size()).containsExactly(2, 2, 1);
