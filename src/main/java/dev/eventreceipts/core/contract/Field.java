@@ -143,7 +143,11 @@ public record Field(
 
     /** The default for a schema version; null if that version must have the field. */
     public @Nullable JsonNode defaultFor(long version) {
-        return since == null || version < since ? defaultValue : null;
+        return defaultAppliesTo(version) ? defaultValue : null;
+    }
+
+    boolean defaultAppliesTo(long version) {
+        return since == null || version < since;
     }
 
     /** Whether the field may have this value. Null is allowed only if it is the default of the schema version. */

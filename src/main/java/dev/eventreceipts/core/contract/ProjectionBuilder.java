@@ -201,7 +201,8 @@ final class ProjectionBuilder {
         Ordering order = contract.order();
         boolean isOrderedBy = order != null
                 && (order.key().contains(field.name()) || field.name().equals(order.by()));
-        return (part.binding() == null || part.binding().isComponent(field.name())) && !isOrderedBy;
+        Binding binding = part.binding();
+        return (binding == null ? field.defaultAppliesTo(version) : binding.isComponent(field.name())) && !isOrderedBy;
     }
 
     private void readDefault(Field field, JsonPointer pointer) {
