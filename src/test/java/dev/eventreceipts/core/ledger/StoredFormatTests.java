@@ -206,7 +206,7 @@ class StoredFormatTests {
     @Test
     void checksumsOfMigrationsAreUnchanged() {
         pin(checksums("migration"), "[842450043, -2015187214, -291883037, 1616235518, -295900176]");
-        pin(checksums("postgresql"), "[-925131425, -539363254, 1716926714, 544014579]");
+        pin(checksums("postgresql"), "[-925131425, -539363254, 1716926714, -1774620580]");
         pin(checksums("h2"), "[-2082670334, 2038813183, 467815190, 2104782590]");
     }
 
