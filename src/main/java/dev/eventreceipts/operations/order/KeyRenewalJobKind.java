@@ -92,11 +92,6 @@ class KeyRenewalJobKind implements JobKind<KeyRenewalJobKind.RenewalRequest> {
     }
 
     @Override
-    public boolean isUrgent() {
-        return true;
-    }
-
-    @Override
     public boolean stopsAConsumer() {
         return true;
     }
