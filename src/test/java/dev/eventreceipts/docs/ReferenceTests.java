@@ -132,7 +132,7 @@ class ReferenceTests {
                 The filter `type` means the same on every endpoint: an exact type, or a prefix if it ends in `*`. All other filters of text are exact, except for `q`.
 
                 The status 202 means that the work continues in the background. For a replay or an erasure, `Location` and `href` link to its progress.
-                A decision about many messages changes up to 1,000 at once, and the audit log shows the further steps.
+                A decision about many messages changes up to 1,000 at once, and its entry in the audit log counts the further ones.
 
                 Deliveries have these limits besides `event-receipts.max-event-size`:
 
