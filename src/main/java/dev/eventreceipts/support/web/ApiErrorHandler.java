@@ -7,6 +7,7 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.TypeMismatchException;
@@ -54,6 +55,7 @@ class ApiErrorHandler extends ResponseEntityExceptionHandler {
             Long.class, "an integer",
             Boolean.class, "true or false",
             URI.class, "a URI",
+            UUID.class, "a UUID",
             Instant.class, "a time with offset, such as 2026-01-15T10:00:00Z (in a URL, write + as %2B)");
 
     /** Answers a {@link ProblemException}, including one that the constructor of a bound record has thrown. */

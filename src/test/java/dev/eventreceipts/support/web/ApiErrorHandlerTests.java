@@ -56,6 +56,7 @@ class ApiErrorHandlerTests {
         @GetMapping("/search")
         String search(
                 @RequestParam String name,
+                @RequestParam(required = false) @Nullable UUID near,
                 @RequestParam(name = "match-case", defaultValue = "false") boolean matchCase) {
             if (name.equals("down")) {
                 throw new DataAccessResourceFailureException("secret");
@@ -94,7 +95,8 @@ class ApiErrorHandlerTests {
             /things/7f3c7a52-1111-8111-8111-000000000000?x=1 | This endpoint has no parameters.
             /search                           | name is required.
             /search?name=a&match-case=x       | match-case must be true or false.
-            /search?name=a&x=1                | Unknown parameter; allowed are match-case, name.
+            /search?name=a&x=1                | Unknown parameter; allowed are match-case, name, near.
+            /search?name=a&near=x             | near must be a UUID.
             """)
     void badParameterIsExplained(String path, String detail) {
         assertThat(http.get().uri(path).accept("text/html"))
