@@ -164,6 +164,10 @@ public class ErasureService implements JobKind<Criterion> {
     @Override
     public void afterEnd(Job job) {
         job.forgetSelection();
+        String failure = job.failure();
+        if (failure != null) {
+            audit.add(job.operator(), "erase-fail", path(job.id()), job.reason(), failure);
+        }
     }
 
     /**
@@ -216,7 +220,7 @@ public class ErasureService implements JobKind<Criterion> {
         Cursor next = start.advanceTo(reachedKey);
         return new Step(List.of(), next == null ? null : next.toString(), () -> {
             if (portion.cursor() == null) {
-                audit.add(job.operator(), "erase-start", path(job.id()), job.reason(), "running");
+                audit.add(job.operator(), "erase-start", path(job.id()), job.reason(), "started");
             }
             return found.size() == 0 ? List.of() : erase(job, found);
         });

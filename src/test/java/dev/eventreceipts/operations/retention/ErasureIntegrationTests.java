@@ -180,6 +180,29 @@ class ErasureIntegrationTests {
             assertThat(counts.rejections()).isEqualTo(2);
         }
 
+        @Test
+        void activitySaysThatAnErasureHasFailed() {
+            String name = newName();
+            send(ReceiverClient.newId(), "filed", "locked", stripe(name));
+            JdbcTemplate jdbc = running.bean(JdbcTemplate.class);
+            jdbc.execute("""
+                    alter table event_receipts_event
+                    add constraint keeps_data check (id <> '%s') not valid""".formatted(jdbc.queryForObject(
+                    "select id from event_receipts_event where subject = 'locked'", UUID.class)));
+            ReceiverClient client = running.client();
+
+            String erasure =
+                    client.postJson("/erasures", """
+                            {"text": "%s", "reason": "a request"}""".formatted(name)).headers().get("Location");
+            await().until(() -> client.get(erasure).at("/state").equals("failed"));
+            jdbc.execute("alter table event_receipts_event drop constraint keeps_data");
+
+            String path = erasure.substring(erasure.indexOf("/erasures/"));
+            assertThat(client.get("/audit?target=" + path).text())
+                    .contains("erase-fail", "start it again")
+                    .doesNotContain("running");
+        }
+
         private void addConsumer(String id, String type, String reads) {
             contracts.write(id, "{ id: %s, types: [%s], reads: [%s] }".formatted(id, type, reads));
             ContractDirectory.reload(running.bean(ContractRegistry.class));
