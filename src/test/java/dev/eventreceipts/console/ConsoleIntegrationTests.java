@@ -1038,7 +1038,7 @@ class ConsoleIntegrationTests {
                 HtmlPage rejected = browser.<HtmlPage>getPage(console + "/events")
                         .<HtmlAnchor>querySelector("a.row")
                         .click();
-                assertThat(rejected.asNormalizedText()).contains("Replay it once");
+                assertThat(rejected.asNormalizedText()).contains(isWrong ? "Replay it once" : "This cause is gone");
                 if (!isWrong) {
                     button(browser.getPage(incident.getUrl()), "Replay 1 event").click();
                     await().untilAsserted(() -> assertThat(browser.<HtmlPage>getPage(console + "/events?q=hook-1")
